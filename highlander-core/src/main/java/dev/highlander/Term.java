@@ -134,9 +134,9 @@ public interface Term {
      * runs {@code @Async} methods. One task of the executor runs many items, so a task decorator runs once for each worker, and an item sees
      * the thread-local values that the item before has left, such as its MDC.
      *
-     * <p>If a lost key ends this call in a listener or poller of Spring Boot, it throws only when the outage grace is over. Nothing is
-     * acknowledged or rejected from then on, so the message stays with its source. Where Highlander aborts no connections of handlers, as
-     * with {@link WhenStuck#REPORT}, the call throws at once.
+     * <p>If a lost key ends this call in a listener or poller of Spring Boot, Highlander blocks the acknowledgement of the message in hand,
+     * so that it stays with its source. The handler may clean up, but must not swallow the exception and record its work as done. Where
+     * Highlander aborts no connections of handlers, as with {@link WhenStuck#REPORT}, your error handling decides about the message.
      *
      * @throws E the first failure of an item, with later ones suppressed. If an interrupt has followed it, the thread stays interrupted
      * @throws InterruptedException if the calling thread is interrupted, or the child is {@linkplain #isKilled killed}
@@ -153,7 +153,7 @@ public interface Term {
         try {
             new ParallelItems(this, executor, maxParallel, ThreadTerms::lend).run(items.iterator(), task);
         } catch (Exception e) {
-            CutOff.of(this).ifPresent(cutOff -> cutOff.awaitIfLost(this::isHeld));
+            CutOff.of(this).filter(cutOff -> cutOff.hasBegun() || !isHeld()).ifPresent(CutOff::keepCurrentMessage);
             throw e;
         }
     }

@@ -157,7 +157,6 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
 
     /** Kills the child. Its hooks still run if it was never asked to end. */
     void kill(StopReason why) {
-        term.cutOff.expectNone();
         // A kill would abort the connections that a component's start has opened.
         if (!isComponent() && !(isOnlyStuckLeft && scope.stuckChildren().areOnlyComponents())) {
             term.kill();
@@ -219,7 +218,6 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
     @Override
     public void ended(Exit exit) {
         ended = true;
-        term.cutOff.expectNone();
         events.accept(this, new Event.Ended(exit));
     }
 

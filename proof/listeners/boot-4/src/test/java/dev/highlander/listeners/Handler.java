@@ -7,6 +7,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntConsumer;
 import org.springframework.dao.DataAccessException;
 
 /** Notes the numbers that one instance has handled. A test can hold one of them in progress, and make another kill its consumer. */
@@ -16,6 +17,7 @@ final class Handler {
     final CountDownLatch mayGoOn = new CountDownLatch(1);
     final AtomicInteger diesAt = new AtomicInteger(-1);
     volatile int holds = -1;
+    volatile IntConsumer beforeEach = number -> {};
 
     /** Each call fails until this many have. The second failure stays in progress until {@link #mayGoOn}. */
     volatile int maxFailures;
@@ -39,6 +41,7 @@ final class Handler {
     }
 
     private void handle(int number) {
+        beforeEach.accept(number);
         int call = calls.incrementAndGet();
         if (call <= maxFailures) {
             if (call == 2) {

@@ -92,6 +92,15 @@ class JmsListenerTest extends ListenerContract {
     }
 
     @Test
+    void cut_items_block_only_their_own_acknowledgement() {
+        assertCutItemsSpareOtherHandlers(
+                Orders.class,
+                "spring.jms.listener.min-concurrency=2",
+                "spring.jms.listener.max-concurrency=2",
+                "queue=" + queue + "?consumer.prefetchSize=1");
+    }
+
+    @Test
     void retries_outlive_a_silent_database() {
         assertRetriesOutliveSilence(retried());
     }

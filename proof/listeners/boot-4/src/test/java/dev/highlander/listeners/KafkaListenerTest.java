@@ -31,6 +31,7 @@ import org.apache.kafka.common.serialization.LongDeserializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.context.Lifecycle;
 import org.springframework.context.annotation.Bean;
@@ -51,6 +52,8 @@ import org.springframework.kafka.listener.KafkaMessageListenerContainer;
 import org.springframework.kafka.listener.MessageListener;
 import org.springframework.kafka.listener.MessageListenerContainer;
 import org.springframework.kafka.support.Acknowledgment;
+import org.springframework.kafka.support.KafkaHeaders;
+import org.springframework.messaging.Message;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.util.backoff.FixedBackOff;
 
@@ -124,6 +127,38 @@ class KafkaListenerTest extends ListenerContract {
     @Test
     void the_retries_of_a_batch_outlive_a_silent_database() {
         assertRetriesOutliveSilence(Batches.class, "spring.kafka.consumer.max-poll-records=10");
+    }
+
+    @Test
+    void cut_items_block_only_their_own_acknowledgement() throws Exception {
+        assertCutItemsSpareOtherPartition("batch");
+    }
+
+    @Test
+    void cut_items_block_only_their_own_acknowledgement_by_hand() throws Exception {
+        assertCutItemsSpareOtherPartition("manual_immediate");
+    }
+
+    @Test
+    void cut_items_block_only_their_own_commit_on_the_consumer() throws Exception {
+        assertCutItemsSpareOtherPartition("manual");
+    }
+
+    private void assertCutItemsSpareOtherPartition(String mode) throws Exception {
+        queue = broker.backlog(BACKLOG, 2);
+        assertCutItemsSpareOtherHandlers(Two.class, "spring.kafka.listener.ack-mode=" + mode);
+    }
+
+    @Test
+    void a_woken_consumer_begins_no_further_record() {
+        WakingTime time = new WakingTime();
+        Instance instance = start(new Instance(time), new SpringApplicationBuilder(Application.class, Orders.class));
+        instance.handler.beforeEach = number -> time.wakeLate();
+
+        instance.grant();
+
+        soon().until(() -> !instance.failures.isEmpty() || instance.handler.handled.size() == BACKLOG);
+        assertThat(instance.failures).isNotEmpty();
     }
 
     @Test
@@ -584,6 +619,28 @@ class KafkaListenerTest extends ListenerContract {
         @KafkaListener(topics = "${other}", groupId = "${other}")
         void receive(String order) {
             handler.handle(order);
+        }
+    }
+
+    /** Names its partitions, because a rebalance would wait for the first handler. */
+    record Two(Handler handler, Environment settings) {
+        @KafkaListener(
+                id = "orders",
+                idIsGroup = false,
+                concurrency = "2",
+                properties = "max.poll.records=1",
+                topicPartitions = @TopicPartition(topic = "${queue}", partitions = "0-1"))
+        @ClusterSingleton("orders")
+        void receive(Message<String> order, Consumer<?, ?> consumer) {
+            handler.handle(order.getPayload());
+            String mode = settings.getRequiredProperty("spring.kafka.listener.ack-mode");
+            if (mode.equals("manual_immediate")) {
+                order.getHeaders()
+                        .get(KafkaHeaders.ACKNOWLEDGMENT, Acknowledgment.class)
+                        .acknowledge();
+            } else if (mode.equals("manual")) {
+                consumer.commitSync();
+            }
         }
     }
 

@@ -14,6 +14,7 @@ import dev.highlander.internal.node.OpenSingleton;
 import dev.highlander.internal.request.Trouble;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
+import dev.highlander.lock.Locks;
 import dev.highlander.lock.Loss;
 import dev.highlander.spring.LocksHealth;
 import dev.highlander.spring.internal.SetupException;
@@ -236,6 +237,17 @@ abstract class ListenerContract {
         });
     }
 
+    /** The listener needs two consumers, which both get a message. */
+    final void assertCutItemsSpareOtherHandlers(Class<?> listener, String... properties) {
+        inSilence(
+                listener,
+                (database, instance) -> {
+                    discardFailures(container(instance));
+                    new CutItems(instance).assertOnlyTheirMessageComesAgain();
+                },
+                properties);
+    }
+
     final void assertSwallowingLosesNothing(Class<?> listener, String... properties) {
         inSilence(
                 listener,
@@ -448,13 +460,16 @@ abstract class ListenerContract {
     }
 
     final Instance start(SpringApplicationBuilder application, String... properties) {
-        Instance instance = new Instance();
+        return start(new Instance(), application, properties);
+    }
+
+    final Instance start(Instance instance, SpringApplicationBuilder application, String... properties) {
         instance.context = application
                 .properties(broker().properties().toArray(String[]::new))
                 .properties("queue=" + queue, "highlander.when-stuck=report", "spring.main.banner-mode=off")
                 .properties(properties)
                 .initializers(context -> {
-                    context.getBeanFactory().registerSingleton("locks", instance.locks);
+                    context.getBeanFactory().registerSingleton("locks", instance.locksBean);
                     context.getBeanFactory().registerSingleton("handler", instance.handler);
                     context.getBeanFactory().registerSingleton("failures", (SingletonListener)
                             step -> step.cause().ifPresent(instance.failures::add));
@@ -472,10 +487,20 @@ abstract class ListenerContract {
     static class Application {}
 
     static final class Instance {
-        final FakeLocks locks = FakeLocks.withLease(Time.system(), new Lease(Duration.ofMinutes(10)));
+        final FakeLocks locks;
+        final Locks locksBean;
         final Handler handler = new Handler();
         final List<Throwable> failures = new CopyOnWriteArrayList<>();
         ConfigurableApplicationContext context;
+
+        Instance() {
+            this(Time.system());
+        }
+
+        Instance(Time time) {
+            locks = FakeLocks.withLease(time, new Lease(Duration.ofMinutes(10)));
+            locksBean = time instanceof WakingTime waking ? waking.hiddenIn(locks) : locks;
+        }
 
         FakeLocks.FakeHold grant() {
             soon().until(() -> locks.waiting(ORDERS) == 1);

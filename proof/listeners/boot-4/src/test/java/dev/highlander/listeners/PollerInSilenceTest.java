@@ -58,6 +58,7 @@ import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.messaging.Message;
 import org.springframework.messaging.SubscribableChannel;
 import org.springframework.messaging.support.GenericMessage;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 
 /** The contract for a silent database, for a poller of files. Its filter remembers each file, as Spring's default does. */
 @Tag("thorough")
@@ -94,6 +95,13 @@ class PollerInSilenceTest {
     @Test
     void a_message_comes_again_if_a_lost_key_has_cut_its_items_short() {
         database.assertCutItemsComeAgain(start(TwoSteps.class));
+
+        assertThat(errors).isEmpty();
+    }
+
+    @Test
+    void cut_items_block_only_their_own_poll() {
+        new CutItems(start(TwoThreads.class)).assertOnlyTheirMessageComesAgain();
 
         assertThat(errors).isEmpty();
     }
@@ -285,6 +293,24 @@ class PollerInSilenceTest {
         @ClusterSingleton("orders")
         IntegrationFlow orders(@Value("${folder}") File folder, Handler handler) {
             return handling(folder, once(), null, handler)
+                    .handle(message ->
+                            assertThat(((File) message.getPayload()).delete()).isTrue())
+                    .get();
+        }
+    }
+
+    static class TwoThreads {
+        @Bean
+        ThreadPoolTaskExecutor threads() {
+            ThreadPoolTaskExecutor threads = new ThreadPoolTaskExecutor();
+            threads.setCorePoolSize(2);
+            return threads;
+        }
+
+        @Bean
+        @ClusterSingleton("orders")
+        IntegrationFlow orders(@Value("${folder}") File folder, Handler handler, ThreadPoolTaskExecutor threads) {
+            return handling(folder, Pollers.fixedDelay(100).taskExecutor(threads), null, handler)
                     .handle(message ->
                             assertThat(((File) message.getPayload()).delete()).isTrue())
                     .get();

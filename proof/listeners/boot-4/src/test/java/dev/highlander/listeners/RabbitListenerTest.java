@@ -97,6 +97,20 @@ class RabbitListenerTest extends ListenerContract {
     }
 
     @Test
+    void cut_items_block_only_their_own_acknowledgement() {
+        assertCutItemsSpareOtherHandlers(Orders.class, SIMPLE + "concurrency=2", SIMPLE + "prefetch=1");
+    }
+
+    @Test
+    void cut_items_block_only_their_own_acknowledgement_by_hand() {
+        assertCutItemsSpareOtherHandlers(
+                Acknowledging.class,
+                SIMPLE + "concurrency=2",
+                SIMPLE + "prefetch=1",
+                SIMPLE + "acknowledge-mode=manual");
+    }
+
+    @Test
     void a_handler_that_was_cut_off_cannot_acknowledge_by_hand() {
         assertSwallowingLosesNothing(Acknowledging.class, SIMPLE + "acknowledge-mode=manual");
     }

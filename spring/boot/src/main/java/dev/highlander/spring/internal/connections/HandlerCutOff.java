@@ -23,7 +23,7 @@ import org.springframework.util.ClassUtils;
 
 /**
  * Takes the database away from the handlers of one start of a listener or poller, shortly before they would halt the JVM. Core decides
- * when. The owner must keep each message in hand with its source once that {@linkplain #hasBegun has begun}.
+ * when. The owner must keep a message with its source if {@link #keepsCurrentMessage} says so.
  *
  * <p>The same connections are shown to a {@link HangWatch}, even if no cut-off can come.
  */
@@ -41,6 +41,11 @@ public final class HandlerCutOff {
     private final @Nullable CutOff decision;
     private final boolean keepsInterrupt;
     private final Set<HandlerConnections> threads = ConcurrentHashMap.newKeySet();
+
+    /** The handlers whose messages stay with their source even before the cut-off. */
+    private final Set<Thread> keeping = ConcurrentHashMap.newKeySet();
+
+    private volatile boolean hasKeptMessage;
     private volatile boolean refusesConnections;
     private volatile boolean isCalledOff;
 
@@ -61,15 +66,16 @@ public final class HandlerCutOff {
      *
      * @param keepsInterrupt true if the owner interrupts its handlers too, so that no interrupt may be cleared
      * @param fence keeps the handlers from acknowledging. None of them sees a failure before it has returned
+     * @param ownFence does the same for the handler of the current thread alone
      */
-    public static HandlerCutOff prepare(boolean keepsInterrupt, Runnable fence) {
+    public static HandlerCutOff prepare(boolean keepsInterrupt, Runnable fence, Runnable ownFence) {
         Optional<Term> term = Term.current();
         CutOff decision = term.flatMap(CutOff::of).orElse(null);
         if (decision == null) {
             return onlyWatch();
         }
         HandlerCutOff cutOff = watched(term.orElseThrow(), decision, keepsInterrupt);
-        decision.addSteps(fence, () -> cutOff.cut(term.orElseThrow()), cutOff::protectsCurrentThread);
+        decision.addSteps(fence, () -> cutOff.cut(term.orElseThrow()), () -> cutOff.keepCurrentMessage(ownFence));
         return cutOff;
     }
 
@@ -93,6 +99,17 @@ public final class HandlerCutOff {
         return () -> loans.stream().anyMatch(loan -> !loan.endIfClosed() && loan.isFrom(urlOfLocks));
     }
 
+    private void keepCurrentMessage(Runnable ownFence) {
+        if (protectsCurrentThread() && keeping.add(Thread.currentThread())) {
+            hasKeptMessage = true;
+            ownFence.run();
+            LOG.log(
+                    Level.WARNING,
+                    "{0} has lost its key in the middle of a message. That message is not acknowledged, so the next holder can repeat it.",
+                    Objects.requireNonNull(term).key());
+        }
+    }
+
     private boolean protectsCurrentThread() {
         HandlerConnections connections = OF_THREAD.get();
         return !isCalledOff && connections != null && threads.contains(connections);
@@ -102,7 +119,21 @@ public final class HandlerCutOff {
         return decision != null;
     }
 
-    /** If so, the outcome of a handler says nothing about its message, because it may have swallowed its failure. */
+    /** If so, the outcome of this thread's handler says nothing about its message, because it may have swallowed its failure. */
+    public boolean keepsCurrentMessage() {
+        return hasBegun() || keeping.contains(Thread.currentThread());
+    }
+
+    /** Lets this thread acknowledge again. Call this only while the key is held, as when a late check has confirmed it after all. */
+    public void beginMessage() {
+        keeping.remove(Thread.currentThread());
+    }
+
+    /** Whether {@link #keepsCurrentMessage} has been true on any thread. */
+    public boolean hasKeptAnyMessage() {
+        return hasBegun() || hasKeptMessage;
+    }
+
     public boolean hasBegun() {
         return decision != null && decision.hasBegun() && !isCalledOff;
     }
@@ -123,6 +154,7 @@ public final class HandlerCutOff {
         threads.add(connections);
         return () -> {
             threads.remove(connections);
+            keeping.remove(Thread.currentThread());
             connections.loans().forEach(Loan::end);
             OF_THREAD.remove();
             if (HAS_JDBC) {

@@ -70,6 +70,9 @@ abstract class GatedContainer extends ListenerContainer {
     /** Keeps the handlers in progress from acknowledging or rejecting their messages themselves, if the client allows that. */
     void preventAcknowledgements() {}
 
+    /** Does the same for the handler of the current thread alone. */
+    void preventOwnAcknowledgement() {}
+
     @Override
     final void startContainer() {
         term = Term.current().orElse(null);
@@ -77,7 +80,7 @@ abstract class GatedContainer extends ListenerContainer {
             warn("starts when the consumers of its last term have ended. They wait for the broker.");
         }
         await(brokerCalls.submit(() -> {})); // runs after the latest stop
-        prepareCutOff(canBeGated(), this::preventAcknowledgements);
+        prepareCutOff(canBeGated(), this::preventAcknowledgements, this::preventOwnAcknowledgement);
         gate.open();
         await(brokerCalls.submit(this::startConsumers));
     }
@@ -156,12 +159,14 @@ abstract class GatedContainer extends ListenerContainer {
         while (isKeyLost() || !gate.tryEnter()) {
             refuseIfStopped();
         }
+        cutOff.beginMessage();
     }
 
-    /** Returns the message of a handler that was cut off to the broker, whatever its outcome. */
+    /** Returns the message of a handler that a lost key has cut short to the broker, whatever its outcome. */
     final void leaveGate() {
         gate.leave();
-        if (cutOff.hasBegun()) {
+        if (cutOff.keepsCurrentMessage()) {
+            refuseIfStopped();
             throw refusal();
         }
     }

@@ -3,6 +3,7 @@ package dev.highlander.spring.internal.messaging.listeners;
 import dev.highlander.internal.singleton.report.FailureWatch;
 import java.lang.reflect.Modifier;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
@@ -20,7 +21,7 @@ import org.springframework.kafka.core.ConsumerFactory;
  *
  * @param polls belongs to this consumer alone, because the messages of the other consumers do not unblock it
  */
-record KafkaCalls(FailureWatch polls, CommitWindow window) {
+record KafkaCalls(FailureWatch polls, BooleanSupplier mayCommit) {
     private static final ThreadLocal<@Nullable KafkaCalls> OF_THREAD = new ThreadLocal<>();
 
     /** Other listeners share the factory, and their consumers stay as they are. */
@@ -52,7 +53,7 @@ record KafkaCalls(FailureWatch polls, CommitWindow window) {
 
     private @Nullable Object watch(MethodInvocation call) throws Throwable {
         String method = call.getMethod().getName();
-        if ((method.equals("commitSync") || method.equals("commitAsync")) && !window.isOpen()) {
+        if ((method.equals("commitSync") || method.equals("commitAsync")) && !mayCommit.getAsBoolean()) {
             throw new WakeupException(); // after any other exception, Spring would not close the consumer
         }
         try {

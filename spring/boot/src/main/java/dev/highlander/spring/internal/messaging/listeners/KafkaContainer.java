@@ -8,6 +8,7 @@ import static dev.highlander.spring.internal.LibraryName.KAFKA_RECORD_INTERCEPTO
 
 import dev.highlander.Term;
 import dev.highlander.internal.singleton.CutOff;
+import dev.highlander.internal.singleton.TermTrust;
 import dev.highlander.internal.supervisor.ServiceChild;
 import dev.highlander.internal.supervisor.StopDeadline;
 import dev.highlander.spring.internal.LibraryName;
@@ -173,7 +174,7 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
 
     @Override
     void startContainer() {
-        if (cutOff.hasBegun()) {
+        if (cutOff.hasKeptAnyMessage()) {
             awaitEarlierConsumers(); // each ends by an Error, at which Spring stops the whole container
         }
         // Only a concurrent container has new consumers at each start. Another would revive one that was left behind.
@@ -187,7 +188,7 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
         if (!ownInterceptors.isEmpty()) {
             observePolls();
         }
-        prepareCutOff(isGated(), () -> {}); // the veto needs no step of its own
+        prepareCutOff(isGated(), () -> {}, () -> {}); // the veto needs no step of its own
         ContainerProperties settings = container.getContainerProperties();
         window = new CommitWindow(term.filter(any -> isGated() && settings.getTopicPartitions() != null));
         if (cutOff.isPossible()) {
@@ -208,7 +209,7 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
             implements OffsetAndMetadataProvider {
         @Override
         public OffsetAndMetadata provide(ListenerMetadata listener, long offset) {
-            if (cutOff.hasBegun()) {
+            if (cutOff.keepsCurrentMessage()) {
                 throw new VetoedCommitException();
             }
             return own == null ? new OffsetAndMetadata(offset) : own.provide(listener, offset);
@@ -219,20 +220,27 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
         private static final long serialVersionUID = 1;
 
         VetoedCommitException() {
-            super("The listener has lost its key and used up its time to stop, so it commits nothing more.");
+            super("The listener has lost its key, so this consumer commits nothing more.");
         }
     }
 
     @Override
     void runConsumer(Runnable run) {
+        CommitWindow ofThisStart = window;
         try {
-            new KafkaCalls(outcomes.newSibling(), window).watchDuring(run);
+            new KafkaCalls(outcomes.newSibling(), () -> ofThisStart.isOpen() && !isInHandlerThatKeepsRecord())
+                    .watchDuring(run);
         } catch (VetoedCommitException lastCommit) {
             // Spring has skipped its own close, and an open consumer would keep its partitions from the next holder.
             Objects.requireNonNull(consumers.get(Thread.currentThread())).close();
         } finally {
             consumers.remove(Thread.currentThread());
         }
+    }
+
+    /** Outside its handler, the consumer must still be able to take a premature commit back. */
+    private boolean isInHandlerThatKeepsRecord() {
+        return cutOff.keepsCurrentMessage() && handlerGate.threads().contains(Thread.currentThread());
     }
 
     /** Comes after the application's own interceptors, so that it sees the records that the listener gets. */
@@ -344,7 +352,8 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
     /** Only an Error ends a consumer without a commit and without the error handler, so that the holder gets the record. */
     private <T> T enterGateOrEndConsumer(T records) {
         handlerGate.leave(); // a later interceptor may have dropped the previous record
-        if (!handlerGate.tryEnter()) {
+        // After a freeze, the clock shows the loss before the stop has closed the gate.
+        if (!term.map(TermTrust::lasts).orElse(true) || !handlerGate.tryEnter()) {
             throw new Error("The listener " + container.getListenerId()
                     + " leaves its records to the instance that holds its key.");
         }
@@ -353,9 +362,10 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
 
     /** Keeps a record from the error handler, whatever the outcome of its handler. */
     private void endConsumerIfCutOff() {
-        if (cutOff.hasBegun()) {
+        if (cutOff.keepsCurrentMessage()) {
             handlerGate.leave();
-            throw new Error("The listener " + name() + " was cut off, so it leaves its records to the next holder.");
+            throw new Error(
+                    "The listener " + name() + " has lost its key, so it leaves its records to the next holder.");
         }
     }
 

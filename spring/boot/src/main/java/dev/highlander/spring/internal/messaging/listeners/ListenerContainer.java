@@ -46,8 +46,10 @@ public abstract class ListenerContainer extends Receiver {
     }
 
     /** Call this before the consumers start. Without a gate, a handler that is made to fail could lose its message. */
-    final void prepareCutOff(boolean hasGate, Runnable fence) {
-        cutOff = hasGate && abortsConnections ? HandlerCutOff.prepare(false, fence) : HandlerCutOff.onlyWatch();
+    final void prepareCutOff(boolean hasGate, Runnable fence, Runnable ownFence) {
+        cutOff = hasGate && abortsConnections
+                ? HandlerCutOff.prepare(false, fence, ownFence)
+                : HandlerCutOff.onlyWatch();
     }
 
     abstract void startContainer();

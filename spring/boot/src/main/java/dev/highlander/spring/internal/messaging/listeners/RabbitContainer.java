@@ -26,7 +26,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.aopalliance.aop.Advice;
@@ -56,7 +55,7 @@ public final class RabbitContainer extends GatedContainer {
     private final ActiveObjectCounter<?> consumerCounter;
     private final Map<BlockingQueueConsumer, ?> countedConsumers;
     private final MethodInterceptor gateAdvice = this::passGate;
-    private final Set<Channel> channels = ConcurrentHashMap.newKeySet();
+    private final Map<Thread, Channel> channels = new ConcurrentHashMap<>();
 
     /** RabbitMQ does not tell a consumer whether it is the single active one, so only a message proves that. */
     private volatile boolean mayBeInactive;
@@ -177,16 +176,24 @@ public final class RabbitContainer extends GatedContainer {
     /** Notes the client's own channel, because Spring's cache ignores a close. */
     private void noteChannel(@Nullable Channel given) {
         Channel channel = given instanceof ChannelProxy cached ? cached.getTargetChannel() : given;
-        if (channel != null && !channels.contains(channel)) {
-            channels.removeIf(each -> !each.isOpen());
-            channels.add(channel);
+        if (channel != null && !channel.equals(channels.put(Thread.currentThread(), channel))) {
+            channels.values().removeIf(each -> !each.isOpen());
         }
     }
 
-    /** A channel counts as closed at once, but its abort then waits for the broker. */
+    /** A later channel stays open, and the gate refuses its messages. */
     @Override
     void preventAcknowledgements() {
-        List<Channel> aborted = List.copyOf(channels); // a later one would stay open, and the gate refuses its messages
+        abortAll(List.copyOf(channels.values()));
+    }
+
+    @Override
+    void preventOwnAcknowledgement() {
+        abortAll(Stream.ofNullable(channels.get(Thread.currentThread())).toList());
+    }
+
+    /** A channel counts as closed at once, but its abort then waits for the broker. */
+    private static void abortAll(List<Channel> aborted) {
         aborted.forEach(
                 each -> Daemons.shared("highlander-cut-off", () -> abort(each)).start());
         awaitUninterruptibly(() -> aborted.stream().noneMatch(Channel::isOpen));

@@ -1,6 +1,8 @@
 package dev.highlander.spring.internal.messaging.pollers;
 
 import dev.highlander.Term;
+import dev.highlander.internal.singleton.CutOff;
+import dev.highlander.internal.singleton.TermTrust;
 import dev.highlander.internal.thread.Daemons;
 import dev.highlander.lock.Subscription;
 import dev.highlander.spring.internal.connections.HandlerCutOff;
@@ -11,6 +13,7 @@ import dev.highlander.spring.internal.messaging.receiver.Receiver;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -28,7 +31,7 @@ import org.springframework.messaging.support.ChannelInterceptor;
 import org.springframework.messaging.support.InterceptableChannel;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/** Keeps the message of a poll that was cut off with its source, even if a handler swallows the failure. */
+/** Keeps the message of a poll that a lost key has cut short with its source, even if a handler swallows the failure. */
 final class PollCutOff {
     /** These reject a message whose flow fails, before any advice sees that failure. */
     private static final Set<String> POLLED_BROKERS = Set.of("amqp:message-source", "kafka:message-source");
@@ -41,6 +44,10 @@ final class PollCutOff {
     /** These wait for the first term, because a channel may not exist before. */
     private final List<Runnable> channelGuards = new ArrayList<>();
 
+    /** The poll of the current thread. */
+    private final ThreadLocal<@Nullable Poll> current = new ThreadLocal<>();
+
+    private volatile Optional<Term> term = Optional.empty();
     private volatile String key = "";
     private boolean isAllowed;
     private boolean hasPoller;
@@ -53,7 +60,7 @@ final class PollCutOff {
 
     void adopt(PollerSettings poller, Supplier<List<AbstractEndpoint>> flow) {
         hasPoller = true;
-        poller.addInnermost(this::failIfCutOff);
+        poller.addInnermost(call -> failIfCutOff(new Poll(poller.endpoint()), call));
         if (poller.endpoint() instanceof SourcePollingChannelAdapter adapter) {
             isAllowed &= !POLLED_BROKERS.contains(String.valueOf(adapter.getComponentType()));
             channelGuards.add(() -> guardChannels(adapter, flow.get()));
@@ -62,8 +69,9 @@ final class PollCutOff {
 
     /** Call this on a thread of the term. */
     void prepare() {
-        key = Term.current().map(term -> term.key().toString()).orElse("");
-        present = isAllowed && hasPoller ? HandlerCutOff.prepare(true, () -> {}) : HandlerCutOff.onlyWatch();
+        term = Term.current();
+        key = term.map(each -> each.key().toString()).orElse("");
+        present = isAllowed && hasPoller ? HandlerCutOff.prepare(true, () -> {}, () -> {}) : HandlerCutOff.onlyWatch();
         if (present.isPossible()) {
             channelGuards.removeIf(PollCutOff::succeeds);
         }
@@ -78,6 +86,11 @@ final class PollCutOff {
         }
     }
 
+    /** Whether the next holder may be running. This asks the clock, because after a freeze a poll may run before any stop has begun. */
+    boolean isOverdue() {
+        return !term.map(TermTrust::lasts).orElse(true);
+    }
+
     Subscription cover() {
         return present.cover();
     }
@@ -89,7 +102,7 @@ final class PollCutOff {
         try {
             return poll.proceed();
         } catch (Throwable t) {
-            if (!present.hasBegun()) {
+            if (!present.keepsCurrentMessage()) {
                 throw t;
             }
             Receiver.LOG.log(
@@ -106,14 +119,24 @@ final class PollCutOff {
 
     /** Fails the poll inside its transaction, so that this does not commit. */
     @SuppressWarnings("NullAway") // a holder has no message at first either
-    private @Nullable Object failIfCutOff(MethodInvocation poll) throws Throwable {
+    private @Nullable Object failIfCutOff(Poll poll, MethodInvocation call) throws Throwable {
         refuseIfCutOff();
+        if (poll.endpoint instanceof SourcePollingChannelAdapter && isOverdue()) {
+            return null; // the process was frozen while the transaction began
+        }
+        current.set(poll);
         try {
-            Object message = poll.proceed();
+            Object message = call.proceed();
+            poll.keepIfOverdue();
             refuseIfCutOff();
             return message;
+        } catch (Throwable t) {
+            poll.keepIfOverdue();
+            throw t;
         } finally {
-            if (present.hasBegun()) {
+            current.remove();
+            if (present.keepsCurrentMessage()) {
+                poll.mark().ifPresent(this::giveBack);
                 // Without its message, the end of a transaction neither deletes nor moves the item.
                 TransactionSynchronizationManager.getResourceMap().values().stream()
                         .filter(IntegrationResourceHolder.class::isInstance)
@@ -129,7 +152,7 @@ final class PollCutOff {
     }
 
     private boolean isCurrentPollCutOff() {
-        return present.hasBegun() && polls.threads().contains(Thread.currentThread());
+        return present.keepsCurrentMessage() && polls.threads().contains(Thread.currentThread());
     }
 
     /** Skips the later steps of a flow, because they may delete the item. */
@@ -146,6 +169,34 @@ final class PollCutOff {
         }
     }
 
+    /** One call of a source, and the flow of its message. */
+    private final class Poll {
+        private final AbstractEndpoint endpoint;
+        private @Nullable Message<?> received;
+
+        Poll(AbstractEndpoint endpoint) {
+            this.endpoint = endpoint;
+        }
+
+        /** Leaves the message to the next holder if that may be running and is certain to get it. Returns whether both are so. */
+        boolean keepIfOverdue() {
+            boolean isRepeated = isOverdue()
+                    && received != null
+                    && endpoint instanceof SourcePollingChannelAdapter sender
+                    && Redelivery.followsRollback(sender, received);
+            if (isRepeated) {
+                term.flatMap(CutOff::of).ifPresent(CutOff::keepCurrentMessage);
+            }
+            return isRepeated;
+        }
+
+        Optional<FileMark> mark() {
+            return received != null && endpoint instanceof SourcePollingChannelAdapter sender
+                    ? Sources.markOf(sender, received)
+                    : Optional.empty();
+        }
+    }
+
     private final class Guard implements ChannelInterceptor {
         private final @Nullable SourcePollingChannelAdapter sender;
 
@@ -155,20 +206,19 @@ final class PollCutOff {
 
         @Override
         public Message<?> preSend(Message<?> message, MessageChannel channel) {
-            if (sender == null) {
-                refuseIfCutOff();
-            } else if (StaticMessageHeaderAccessor.getAcknowledgmentCallback(message) != null && !present.hasBegun()) {
+            if (sender != null
+                    && StaticMessageHeaderAccessor.getAcknowledgmentCallback(message) != null
+                    && !present.keepsCurrentMessage()) {
                 present.callOff(); // another source of that kind, or a wrapper of one
             }
-            return message;
-        }
-
-        @Override
-        public void afterSendCompletion(
-                Message<?> message, MessageChannel channel, boolean isSent, @Nullable Exception failure) {
-            if (sender != null && isCurrentPollCutOff()) {
-                Sources.markOf(sender, message).ifPresent(PollCutOff.this::giveBack);
+            Poll poll = current.get();
+            if (poll != null && poll.received == null && poll.endpoint.equals(sender)) {
+                poll.received = message;
             }
+            if ((poll != null && poll.keepIfOverdue()) || sender == null) {
+                refuseIfCutOff();
+            }
+            return message;
         }
     }
 

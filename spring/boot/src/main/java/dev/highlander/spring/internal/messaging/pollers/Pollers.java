@@ -118,7 +118,7 @@ final class Pollers {
 
     /** The consumer of a full queue goes on during a stop, because the poll in hand may wait for room in that queue. */
     private boolean tryEnter(AbstractPollingEndpoint endpoint) {
-        return pollGate.tryEnter()
+        return (!cutOff.isOverdue() && pollGate.tryEnter())
                 || (endpoint instanceof PollingConsumer consumer
                         && consumer.getInputChannel() instanceof QueueChannel queue
                         && queue.getRemainingCapacity() == 0

@@ -2,6 +2,7 @@ package dev.highlander.spring.internal.messaging.pollers.sources;
 
 import dev.highlander.spring.internal.messaging.receiver.HandlerGate;
 import dev.highlander.spring.internal.messaging.receiver.Receiver;
+import java.io.File;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -49,6 +50,14 @@ public final class Sources {
     /** Returns the mark that keeps {@code sender} from offering the file of {@code message} again. */
     public static Optional<FileMark> markOf(SourcePollingChannelAdapter sender, Message<?> message) {
         return FetchingSource.of(sender).flatMap(source -> source.markOf(message));
+    }
+
+    /** Whether {@code message} has a file that is still in its polled folder, and that no shared filter can hide from the next holder. */
+    public static boolean isLeftForNextHolder(SourcePollingChannelAdapter sender, Message<?> message) {
+        return FetchingSource.of(sender).orElse(null) instanceof Folder folder
+                && !folder.filters().mayBlock()
+                && message.getPayload() instanceof File file
+                && file.exists();
     }
 
     /** Does nothing unless the endpoint has a source of files or mails. {@code isSynchronous} is about its flow. */
