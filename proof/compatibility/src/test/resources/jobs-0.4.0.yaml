@@ -1,4 +1,4 @@
-# Like jobs.yaml, for the keys of 0.4.0. That file can't have same-machine, because some of its daemons have no restart.
+# Like jobs.yaml, for the keys since 0.4.0. That file can't have same-machine, because some of its daemons have no restart.
 jobs:
   shared-rate:
     command: report
@@ -15,3 +15,7 @@ jobs:
     catch-up: 0
     time-limit: 0
     retries: 0
+  worker:
+    command: worker
+    restart: always
+    term-to: first

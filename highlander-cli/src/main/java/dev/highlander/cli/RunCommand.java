@@ -5,6 +5,7 @@ import dev.highlander.TermStart;
 import dev.highlander.cli.guard.GuardOptions;
 import dev.highlander.cli.guard.GuardedCommand;
 import dev.highlander.cli.guard.Guards;
+import dev.highlander.cli.guard.TermTo;
 import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.log.Narrator;
 import dev.highlander.cli.log.Terminal;
@@ -22,6 +23,7 @@ import dev.highlander.cli.run.ServiceManager;
 import dev.highlander.cli.run.SignalForwarder;
 import dev.highlander.cli.run.StatusServer;
 import dev.highlander.cli.shell.RemoteClient;
+import dev.highlander.cli.shell.ShellInFront;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
@@ -136,8 +138,7 @@ final class RunCommand extends LockServiceCommand {
                 Map.of("key", wanted.toString(), "node", node.name()),
                 own.quiet);
         if (!own.quiet) { // or cron would mail these warnings after each run
-            askForInit(narrator);
-            RemoteClient.calledBy(words).forEach(remote -> narrator.warn(remote.warning("the command")));
+            warnOfSetup(narrator);
         }
         StatusServer server = http.open(narrator);
         // The locks open first, so that they connect while the guard tries its tools.
@@ -180,5 +181,13 @@ final class RunCommand extends LockServiceCommand {
             run.answerAt(server, where.namespace(), settings.problems());
         }
         return run.run(how.connectTimeout(client));
+    }
+
+    private void warnOfSetup(Narrator narrator) {
+        askForInit(narrator);
+        RemoteClient.calledBy(words).forEach(remote -> narrator.warn(remote.warning("the command")));
+        if (guard.termTo() == TermTo.FIRST) {
+            ShellInFront.warning(words).ifPresent(narrator::warn);
+        }
     }
 }

@@ -41,6 +41,6 @@ class ImportedFlagsTest {
     }
 
     private static String valueOf(String option) {
-        return option.equals("--on-loss") ? "kill" : "1s";
+        return Map.of("--on-loss", "kill", "--term-to", "first").getOrDefault(option, "1s");
     }
 }

@@ -96,6 +96,7 @@ class SettingsTest {
             Map.entry("backoff", List.of("null", "1s", "2s..3s")),
             Map.entry("ready-when", List.of("null", "line:up", "port:8080")),
             Map.entry("ready-timeout", List.of("null", "1s", "0")),
+            Map.entry("term-to", List.of("ALL", "first", "all")),
             Map.entry("on-loss", List.of("TERM", "kill", "term")),
             Map.entry("guard-by", List.of("AUTO", "cgroup", "portable")),
             Map.entry("listen", List.of("off", "10.0.0.5:7000", "auto:7001")),

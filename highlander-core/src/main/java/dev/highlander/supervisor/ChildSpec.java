@@ -136,12 +136,15 @@ public final class ChildSpec {
         return service(id, () -> factory.create(argument));
     }
 
-    /** An operating-system command, with the standard streams of this process. */
+    /** An operating-system command, with the standard streams of this process. See {@link #command(String, Command)} for its stop. */
     public static ChildSpec command(String id, String... command) {
         return of(id, Command.of(command));
     }
 
-    /** An operating-system command. */
+    /**
+     * An operating-system command. On Unix, a stop sends SIGTERM to its process and all descendants at once. For a worker that must get
+     * the signal alone to finish its tasks, such as Celery, use {@code highlander run --term-to first} instead.
+     */
     public static ChildSpec command(String id, Command command) {
         return of(id, command);
     }

@@ -77,7 +77,7 @@ final class AgentJob implements ScheduledCommand.Listener {
                 parts.lease(),
                 job.child().grace(),
                 launch);
-        this.command = parts.guards().command(task, job.killsOnLoss(), narrator::warn);
+        this.command = parts.guards().command(task, job.stopMethod(), narrator::warn);
         this.hook = job.child().hook(launch, narrator);
         this.pings = job.timing()
                 .flatMap(Timing::ping)

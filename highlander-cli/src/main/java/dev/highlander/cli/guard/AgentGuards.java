@@ -112,7 +112,7 @@ public final class AgentGuards {
     }
 
     /** {@code news} receives a message for the user when the guard is killed or has killed the command. */
-    public GuardedCommand command(GuardedCommand.Task task, boolean killsOnLoss, Consumer<String> news) {
+    public GuardedCommand command(GuardedCommand.Task task, StopMethod stopMethod, Consumer<String> news) {
         GuardSupply supply = new GuardSupply() {
             @Override
             public Guard next() throws IOException, InterruptedException {
@@ -129,7 +129,7 @@ public final class AgentGuards {
                 return kind;
             }
         };
-        return new GuardedCommand(task, killsOnLoss ? OnLoss.KILL : OnLoss.TERM, supply, news);
+        return new GuardedCommand(task, stopMethod, supply, news);
     }
 
     /** Ends each guard if all its commands have ended. Otherwise it kills them when this process ends. */

@@ -25,6 +25,18 @@ public final class GuardOptions extends Settings.Aware {
     private OnLoss onLoss = OnLoss.TERM;
 
     @Option(
+            names = "--term-to",
+            paramLabel = "WHOM",
+            order = 35,
+            converter = OfTermTo.class,
+            completionCandidates = OfTermTo.class,
+            description =
+                    "Which processes of the command get SIGTERM at a stop: all, or first. With first, the others get"
+                            + " it only when the first process has ended, so a worker such as Celery can finish its tasks. All"
+                            + " are killed when the grace ends. Default: all.")
+    private TermTo termTo = TermTo.ALL;
+
+    @Option(
             names = "--guard-by",
             paramLabel = "MEANS",
             order = 36,
@@ -50,9 +62,22 @@ public final class GuardOptions extends Settings.Aware {
                             + " after a fixed one is used too. The guard runs as a small JVM. Default: off.")
     private Listen listen = Listen.OFF;
 
-    /** Reads a value of {@code --on-loss}, and returns whether it is {@code kill}. */
-    public static boolean killsOnLoss(String text) {
-        return new OfOnLoss().convert(text) == OnLoss.KILL;
+    public static OnLoss parseOnLoss(String text) {
+        return new OfOnLoss().convert(text);
+    }
+
+    public static TermTo parseTermTo(String text) {
+        return new OfTermTo().convert(text);
+    }
+
+    public TermTo termTo() {
+        return termTo;
+    }
+
+    private static final class OfTermTo extends Converters.OfChoice<TermTo> {
+        OfTermTo() {
+            super(TermTo.class);
+        }
     }
 
     private static final class OfOnLoss extends Converters.OfChoice<OnLoss> {
@@ -93,7 +118,7 @@ public final class GuardOptions extends Settings.Aware {
     }
 
     public GuardedCommand command(GuardedCommand.Task task, Guards guards, Narrator narrator) {
-        return new GuardedCommand(task, onLoss, guards, narrator::warn);
+        return new GuardedCommand(task, new StopMethod(onLoss, termTo), guards, narrator::warn);
     }
 
     /** Whether this system can have a guard at all. */

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -35,12 +36,14 @@ final class GuardedChild implements Child, SignalForwarder.Target {
     private final Guard guard;
     private final Deadline deadline;
     private final long graceNanos;
-    private final OnLoss onLoss;
+    private final StopMethod stopMethod;
     private final Alarm alarm;
     private final Consumer<String> news;
     private final CompletableFuture<Exit> ended = new CompletableFuture<>();
     private final CompletableFuture<Void> stopping = new CompletableFuture<>();
     private final CompletableFuture<Void> gone = new CompletableFuture<>();
+    private final CompletableFuture<Void> firstEnded = new CompletableFuture<>();
+    private final AtomicBoolean hasSentTermToFirst = new AtomicBoolean();
     private volatile StopSignal stopSignal = StopSignal.TERM;
     /** Completes like {@link Guard#failed}, so the alarm is raised only once. */
     private final CompletableFuture<String> failure = new CompletableFuture<>();
@@ -60,7 +63,7 @@ final class GuardedChild implements Child, SignalForwarder.Target {
             Guard guard,
             Deadline deadline,
             Duration grace,
-            OnLoss onLoss,
+            StopMethod stopMethod,
             Alarm alarm,
             Consumer<String> news,
             @Nullable Consumer<Exit> whenDetached) {
@@ -68,7 +71,7 @@ final class GuardedChild implements Child, SignalForwarder.Target {
         this.guard = guard;
         this.deadline = deadline;
         this.graceNanos = grace.toNanos();
-        this.onLoss = onLoss;
+        this.stopMethod = stopMethod;
         this.alarm = alarm;
         this.news = news;
         var unused = failure.thenAccept(this::raise);
@@ -136,6 +139,7 @@ final class GuardedChild implements Child, SignalForwarder.Target {
         awaitCommand();
         guard.order("ended");
         boolean asked = stopping.isDone();
+        firstEnded.complete(null);
         if (!asked && !tree.isGone()) {
             if (whenDetached == null || failure.isDone()) {
                 stopBackground();
@@ -231,7 +235,7 @@ final class GuardedChild implements Child, SignalForwarder.Target {
 
     @Override
     public void stop(StopReason why, long killBy) {
-        if (onLoss.killsAtOnce(why)) {
+        if (stopMethod.onLoss().killsAtOnce(why)) {
             kill();
             return;
         }
@@ -242,11 +246,11 @@ final class GuardedChild implements Child, SignalForwarder.Target {
         stopping.complete(null);
         StopSignal signal = stopSignal;
         if (signal == StopSignal.TERM) {
-            searching(() -> tree.ask(ProcessHandle::destroy));
+            searching(this::sendTerm);
             return;
         }
         if (signal == StopSignal.INT) {
-            Signals.send("INT", tree::ask);
+            Signals.send("INT", stopMethod.termTo() == TermTo.FIRST ? tree::askFirst : tree::ask);
         }
         // Send TERM later, because some processes ignore INT, such as a shell's background jobs.
         thread("term", () -> {
@@ -258,9 +262,23 @@ final class GuardedChild implements Child, SignalForwarder.Target {
             }
             LockSupport.parkNanos(timeoutNanos - timeoutNanos / 4);
             if (!gone.isDone()) {
-                tree.ask(ProcessHandle::destroy);
+                sendTerm();
             }
         });
+    }
+
+    /** A lost key repeats a stop. The first process gets no second TERM then, because many workers give up their tasks at that. */
+    private void sendTerm() {
+        if (stopMethod.termTo() == TermTo.ALL) {
+            tree.ask(ProcessHandle::destroy);
+        } else if (!hasSentTermToFirst.getAndSet(true)) {
+            tree.askFirst(ProcessHandle::destroy);
+            var unused = firstEnded.thenRun(() -> {
+                if (!killed) { // or the search would delay the kill
+                    tree.ask(ProcessHandle::destroy);
+                }
+            });
+        }
     }
 
     @Override

@@ -36,7 +36,7 @@ public final class GuardedCommand implements TermStart {
     private static final String OWN = "-" + UUID.randomUUID().toString().substring(0, 8) + "-";
 
     private final Task task;
-    private final OnLoss onLoss;
+    private final StopMethod stopMethod;
     private final GuardSupply guards;
     private final String scope;
     private final Duration margin;
@@ -66,9 +66,9 @@ public final class GuardedCommand implements TermStart {
     }
 
     /** @param news receives a message for the user when the guard is killed or has killed the command */
-    GuardedCommand(Task task, OnLoss onLoss, GuardSupply guards, Consumer<String> news) {
+    GuardedCommand(Task task, StopMethod stopMethod, GuardSupply guards, Consumer<String> news) {
         this.task = task;
-        this.onLoss = onLoss;
+        this.stopMethod = stopMethod;
         this.guards = guards;
         this.scope = Sha256.of(task.scope).substring(0, 16);
         this.margin = Duration.ofNanos(task.lease.margin());
@@ -199,7 +199,8 @@ public final class GuardedCommand implements TermStart {
         try {
             task.launch.started(process, builder.environment());
             ProcessTree tree = new ProcessTree(task.launch.program(), process, cookie, enclosure);
-            return new GuardedChild(tree, guard, deadline, task.grace, onLoss, this::guardFailed, news, whenDetached);
+            return new GuardedChild(
+                    tree, guard, deadline, task.grace, stopMethod, this::guardFailed, news, whenDetached);
         } catch (Throwable t) { // no thread is available, so nothing would stop the command later
             guard.strike();
             throw t;

@@ -62,6 +62,12 @@ final class ProcessTree {
                 .forEach(how);
     }
 
+    /** Signals only the command's own process. Notes the others before, because some can be found only while their parent lives. */
+    void askFirst(Consumer<ProcessHandle> how) {
+        var unused = rest();
+        command().ifPresent(how);
+    }
+
     void kill() {
         enclosure.kill(); // first, because it needs no search
         if (enclosure.listsAll()) {

@@ -78,6 +78,7 @@ public final class OptionNames {
             "stored-requests-only",
             "succeeded-within",
             "takeover-within",
+            "term-to",
             "time-limit",
             "to",
             "token-file",

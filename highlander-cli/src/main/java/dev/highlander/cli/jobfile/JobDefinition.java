@@ -1,5 +1,6 @@
 package dev.highlander.cli.jobfile;
 
+import dev.highlander.cli.guard.StopMethod;
 import dev.highlander.cli.run.ChildOptions;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.Schedule;
@@ -19,7 +20,6 @@ import java.util.Optional;
  * @param hash equal for entries with the same meaning, whatever their order, comments and spelling
  * @param words the program and its arguments
  * @param child the options that it shares with {@code highlander run}
- * @param killsOnLoss whether a lost key kills the command at once
  * @param keepsOutput whether the end of its output is kept for {@code highlander logs}
  * @param keepsBackground whether the processes that a run leaves behind go on
  * @param isUndeclaredDaemon whether it has neither a schedule nor a {@code restart} of its own, and so may have lost a line
@@ -37,7 +37,7 @@ public record JobDefinition(
         Optional<Path> environmentFile,
         Optional<Path> workingDirectory,
         ChildOptions child,
-        boolean killsOnLoss,
+        StopMethod stopMethod,
         Optional<URI> address,
         List<String> preferredNodes,
         List<String> avoidedNodes,

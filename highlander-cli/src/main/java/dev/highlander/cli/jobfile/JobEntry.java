@@ -1,5 +1,8 @@
 package dev.highlander.cli.jobfile;
 
+import dev.highlander.cli.guard.OnLoss;
+import dev.highlander.cli.guard.StopMethod;
+import dev.highlander.cli.guard.TermTo;
 import dev.highlander.cli.run.ChildOptions;
 import dev.highlander.internal.crypto.Sha256;
 import dev.highlander.job.Schedule;
@@ -66,7 +69,7 @@ final class JobEntry {
         var user = hashed(get(Setting.USER));
         var environmentFile = hashed(get(Setting.ENVIRONMENT_FILE));
         var directory = hashed(get(Setting.WORKING_DIRECTORY));
-        boolean kills = hashed(get(Setting.ON_LOSS).orElse(false));
+        StopMethod stopMethod = stopMethod();
         var address = hashed(get(Setting.ADDRESS));
         var preferred = hashed(get(Setting.PREFERRED_NODES).orElse(List.of()));
         var avoided = hashed(get(Setting.AVOIDED_NODES).orElse(List.of()));
@@ -92,7 +95,7 @@ final class JobEntry {
                 environmentFile,
                 directory,
                 child,
-                kills,
+                stopMethod,
                 address,
                 preferred,
                 avoided,
@@ -136,6 +139,17 @@ final class JobEntry {
 
     private void refuse(Setting<?> setting, String why) {
         errors.add(own.line(setting), setting.name + " " + why);
+    }
+
+    /** The default of {@code term-to} is not hashed, so that a job keeps the hash that versions without this key give it. */
+    private StopMethod stopMethod() {
+        OnLoss onLoss = get(Setting.ON_LOSS).orElse(OnLoss.TERM);
+        hashed(onLoss == OnLoss.KILL);
+        TermTo termTo = get(Setting.TERM_TO).orElse(TermTo.ALL);
+        if (termTo != TermTo.ALL) {
+            hashed(List.of(Setting.TERM_TO.name, termTo));
+        }
+        return new StopMethod(onLoss, termTo);
     }
 
     private ChildOptions child() {

@@ -2,6 +2,8 @@ package dev.highlander.cli.jobfile;
 
 import dev.highlander.Location;
 import dev.highlander.cli.guard.GuardOptions;
+import dev.highlander.cli.guard.OnLoss;
+import dev.highlander.cli.guard.TermTo;
 import dev.highlander.cli.input.Converters;
 import dev.highlander.cli.input.Durations;
 import dev.highlander.cli.run.ChildOptions;
@@ -44,7 +46,8 @@ final class Setting<T> {
     static final Setting<Boolean> KEEP_OUTPUT = text("keep-output", Scope.ALL, Values::flag);
     static final Setting<List<String>> PREFERRED_NODES = pair("preferred-nodes", Scope.ALL, Values::nodes);
     static final Setting<List<String>> AVOIDED_NODES = pair("avoided-nodes", Scope.ALL, Values::nodes);
-    static final Setting<Boolean> ON_LOSS = text("on-loss", Scope.ALL, GuardOptions::killsOnLoss);
+    static final Setting<OnLoss> ON_LOSS = text("on-loss", Scope.ALL, GuardOptions::parseOnLoss);
+    static final Setting<TermTo> TERM_TO = text("term-to", Scope.ALL, GuardOptions::parseTermTo);
 
     static final Setting<String> SCHEDULE = text("schedule", Scope.SCHEDULED, Values::schedule);
     static final Setting<Schedule> EVERY = text("every", Scope.SCHEDULED, Values::rate);

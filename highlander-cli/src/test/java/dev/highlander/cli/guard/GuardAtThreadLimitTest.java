@@ -53,7 +53,7 @@ class GuardAtThreadLimitTest {
         Launch launch = new ChildOptions().launch(List.of("sleep", "1000"), System.getenv());
         GuardedCommand command = new GuardedCommand(
                 new GuardedCommand.Task(key, "test", false, Lease.DEFAULT, Duration.ofSeconds(1), launch),
-                OnLoss.TERM,
+                new StopMethod(OnLoss.TERM, TermTo.ALL),
                 guards,
                 news -> {});
 
@@ -71,7 +71,7 @@ class GuardAtThreadLimitTest {
                 guard,
                 new Deadline(new ForEver()::remaining, Duration.ZERO, guard),
                 Duration.ofSeconds(1),
-                OnLoss.TERM,
+                new StopMethod(OnLoss.TERM, TermTo.ALL),
                 (what, stopping) -> {},
                 news -> {},
                 null);

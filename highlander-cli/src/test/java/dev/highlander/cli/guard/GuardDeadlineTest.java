@@ -163,6 +163,30 @@ class GuardDeadlineTest {
         assertThat(run.err()).noneMatch(line -> line.contains("guard"));
     }
 
+    @Test
+    void a_child_that_ignores_its_later_term_dies_with_the_lock_despite_a_long_grace() throws Exception {
+        Wrapper run = Wrapper.start(
+                "run",
+                "--key=job",
+                "--lease=" + LEASE,
+                "--stop-on-outage",
+                "--term-to=first",
+                "--grace=1h",
+                "--allow-visible-password",
+                "--postgres=" + server.libpqUrl(database),
+                "sh",
+                "-c",
+                "sh -c \"$0\" & wait",
+                Tree.script());
+        started.add(run);
+        Tree tree = Tree.await(run).isWhole();
+
+        shutOut();
+
+        run.awaitErr("highlander: job: sh is stopped; standing by");
+        assertThat(tree.living()).isEmpty();
+    }
+
     /** Ends the sessions of this test's nodes, and refuses new ones. */
     private void shutOut() throws SQLException {
         try (Connection admin = server.connect("postgres");

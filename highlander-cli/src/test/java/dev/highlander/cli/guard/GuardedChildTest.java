@@ -84,7 +84,7 @@ class GuardedChildTest {
                 SILENT,
                 new Deadline(term::remaining, Duration.ofMillis(40), SILENT),
                 grace,
-                OnLoss.TERM,
+                new StopMethod(OnLoss.TERM, TermTo.ALL),
                 alarm,
                 news,
                 null);

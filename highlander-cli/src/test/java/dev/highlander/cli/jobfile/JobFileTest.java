@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import dev.highlander.cli.NeedsUnix;
+import dev.highlander.cli.guard.OnLoss;
 import dev.highlander.job.JobSpec;
 import java.io.IOException;
 import java.net.URI;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -116,7 +118,7 @@ class JobFileTest {
         assertThat(job.words()).containsExactly("x", "no", "027", "1.10", "null", "~", "");
         assertThat(job.environment()).isEqualTo(Map.of("A", "no", "B", "027", "C", "", "D", "$HOME"));
         assertThat(job.keepsOutput()).isFalse();
-        assertThat(job.killsOnLoss()).isTrue();
+        assertThat(job.stopMethod().onLoss()).isEqualTo(OnLoss.KILL);
     }
 
     @Test
@@ -154,6 +156,27 @@ class JobFileTest {
         assertThat(jobs.get(2).timing().orElseThrow().timeLimit()).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            first, cd /srv && worker,                1
+            first, exec >log 2>&1; worker,           1
+            first, bundle exec worker,               1
+            first, worker # without exec here,       1
+            first, trap clean EXIT; worker,          1
+            first, cd /srv && A=b exec worker,       0
+            first, if true; then exec worker; fi,    0
+            first, trap stop TERM; worker & wait,    0
+            all,   cd /srv && worker,                0
+            """)
+    void a_shell_that_would_get_the_signal_of_its_program_gets_a_warning(String termTo, String script, int warnings)
+            throws IOException {
+        String text = job("restart: always\nterm-to: " + termTo + "\nshell: '" + script + "'");
+        JobFile file = read(text.getBytes(StandardCharsets.UTF_8));
+
+        assertThat(file.errors()).isEmpty();
+        assertThat(file.warnings()).hasSize(warnings);
+    }
+
     @Test
     void the_hash_changes_with_every_key() throws IOException {
         List<String> ofAll = List.of(
@@ -167,6 +190,7 @@ class JobFileTest {
                 "preferred-nodes: [n]",
                 "avoided-nodes: [n]",
                 "on-loss: kill",
+                "term-to: first",
                 "grace: 1s",
                 "restart: never",
                 "backoff: 2s",

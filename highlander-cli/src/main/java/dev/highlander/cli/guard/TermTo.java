@@ -1,0 +1,8 @@
+package dev.highlander.cli.guard;
+
+/** Which processes of a command are asked to end when its stop begins. */
+public enum TermTo {
+    ALL,
+    /** Only the command's own process, which stops its children itself. Any others are asked when it has ended. */
+    FIRST
+}
