@@ -1,12 +1,12 @@
 package dev.highlander.internal.shared;
 
+import dev.highlander.internal.thread.FutureFailures;
 import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.lock.Notes;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -94,11 +94,7 @@ public record StoredRequests(Notes notes, Supplier<String> ids) {
 
     /** Returns the message of the failure behind the wrappers of futures. */
     public static String describe(Throwable failure) {
-        Throwable cause = failure;
-        while ((cause instanceof ExecutionException || cause instanceof CompletionException)
-                && cause.getCause() != null) {
-            cause = cause.getCause();
-        }
+        Throwable cause = FutureFailures.unwrap(failure);
         return cause instanceof LocksUnavailableException
                 ? String.valueOf(cause.getMessage())
                 : "The lock service can't be reached (" + cause + "). Try again later.";

@@ -4,6 +4,7 @@ import dev.highlander.Reason;
 import dev.highlander.State;
 import dev.highlander.Transition;
 import dev.highlander.internal.supervisor.DeadComponentException;
+import dev.highlander.internal.thread.FutureFailures;
 import dev.highlander.supervisor.CommandFailedException;
 import dev.highlander.time.Time;
 import java.time.Duration;
@@ -64,7 +65,8 @@ final class RecentFailures {
     }
 
     /** Ends a sentence with a failure. It leaves out the message of the application's exceptions, which may hold secrets. */
-    static String describe(Throwable cause) {
+    static String describe(Throwable failure) {
+        Throwable cause = FutureFailures.unwrap(failure);
         if (cause instanceof CommandFailedException command) {
             return "exit status " + command.status() + ".";
         }

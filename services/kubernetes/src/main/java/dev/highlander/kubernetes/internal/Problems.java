@@ -69,8 +69,9 @@ final class Problems {
 
     static StoreException timeout(Duration limit, ApiServerConfig config) {
         String what = "The API server at " + config.server() + " did not answer within " + DurationText.of(limit) + ".";
-        return StoreException.outage(
-                new Problem("UNREACHABLE", what, TRIES_AGAIN + " This machine may also be overloaded."), null);
+        String remedy =
+                TRIES_AGAIN + " If singletons stop because the server or this machine is slow, use a longer lease.";
+        return StoreException.outage(new Problem("UNREACHABLE", what, remedy), null);
     }
 
     static StoreException of(Throwable failure, ApiServerConfig config) {

@@ -65,7 +65,7 @@ class StalledReplyTest {
             assertThat(request)
                     .failsWithin(Duration.ofMillis(TIMEOUT_MILLIS))
                     .withThrowableThat()
-                    .withMessageContaining("10 s");
+                    .withMessageContainingAll("10 s", "longer lease");
             api.close();
             awaitEndOf(socket);
         }
