@@ -6,6 +6,7 @@ import dev.highlander.internal.supervisor.JvmExit;
 import dev.highlander.internal.supervisor.LeftByStart;
 import dev.highlander.internal.supervisor.ServiceChild;
 import dev.highlander.internal.supervisor.StartPermit;
+import dev.highlander.internal.thread.OwnedThreads;
 import dev.highlander.time.Agenda;
 import dev.highlander.time.Time;
 import java.lang.System.Logger.Level;
@@ -158,11 +159,13 @@ public final class ChildRun {
         ChildRun outer = STARTS.get();
         STARTS.set(this);
         try {
+            OwnedThreads.mark(Thread.currentThread());
             permit.ensureMayStart(spec);
             started = spec.start().start(time);
         } catch (Throwable t) {
             failure = t;
         } finally {
+            OwnedThreads.unmark(Thread.currentThread());
             if (outer == null) {
                 STARTS.remove();
             } else {
@@ -239,6 +242,7 @@ public final class ChildRun {
         synchronized (this) {
             starting = null;
             child = started;
+            askAboutThreads(started);
             meanwhile = asked;
         }
         listen(started);
@@ -258,10 +262,18 @@ public final class ChildRun {
         if (run != null) {
             synchronized (run) {
                 run.announced.add(child);
+                run.askAboutThreads(child);
             }
             if (child instanceof ServiceChild<?> service) {
                 run.watch(service);
             }
+        }
+    }
+
+    /** An application's own child may own any thread. */
+    private void askAboutThreads(Child any) {
+        if (!(any instanceof OwnedThreads.Marking) && ChildThreads.areSystems(time)) {
+            OwnedThreads.ask(this, this::owns);
         }
     }
 
@@ -286,9 +298,8 @@ public final class ChildRun {
         AtomicReference<@Nullable CompletionStage<Exit>> ended = new AtomicReference<>();
         listen("ended()", () -> ended.set(Objects.requireNonNull(started.ended(), "no stage")));
         listen("stuck()", () -> started.stuck().whenComplete((ok, broken) -> tell("stuck()", broken, listener::stuck)));
-        listen(
-                "started()",
-                () -> started.started().whenComplete((ok, broken) -> tell("started()", broken, listener::started)));
+        listen("started()", () -> started.started()
+                .whenComplete((ok, broken) -> tell("started()", broken, listener::started)));
         CompletionStage<Exit> end = ended.get();
         if (end != null) { // last, so that a child that has already ended reports its start first
             listen(
@@ -330,6 +341,7 @@ public final class ChildRun {
     private synchronized void end(Exit exit) {
         if (!over) {
             over = true;
+            OwnedThreads.forget(this);
             listener.ended(exit);
         }
     }

@@ -6,6 +6,7 @@ import dev.highlander.internal.supervisor.TreeRecipe;
 import dev.highlander.internal.supervisor.TreeScope;
 import dev.highlander.internal.supervisor.WorkKind;
 import dev.highlander.internal.supervisor.WorkProbe;
+import dev.highlander.internal.thread.OwnedThreads;
 import dev.highlander.internal.thread.WrongThread;
 import dev.highlander.supervisor.ChildState.Traits;
 import dev.highlander.supervisor.SupervisorMachine.Action;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>In a tree, the parent supervisor sees this runner as a {@link Child}.
  */
-final class SupervisorRunner implements Child, WorkProbe {
+final class SupervisorRunner implements Child, OwnedThreads.Marking, WorkProbe {
     private final SupervisorSpec spec;
     private final Time time;
     private final StartPermit permit;

@@ -1,6 +1,7 @@
 package dev.highlander.time;
 
 import dev.highlander.internal.thread.Daemons;
+import dev.highlander.internal.thread.OwnedThreads;
 import java.util.Queue;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -30,7 +31,13 @@ final class ThreadAgenda implements Agenda, Runnable {
     ThreadAgenda(Time time, String name) {
         this.time = time;
         this.thread = Daemons.thread(name, this);
-        thread.start();
+        OwnedThreads.mark(thread); // a supervisor and a wrapped singleton own the threads of their agendas
+        try {
+            thread.start();
+        } catch (Throwable t) { // no thread is available
+            OwnedThreads.unmark(thread);
+            throw t;
+        }
     }
 
     @Override
@@ -119,6 +126,7 @@ final class ThreadAgenda implements Agenda, Runnable {
                 report(t);
             }
         }
+        OwnedThreads.unmark(thread);
     }
 
     /** Reports a failure. Neither broken work nor a broken handler may end the thread. */

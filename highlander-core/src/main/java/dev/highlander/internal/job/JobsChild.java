@@ -5,6 +5,7 @@ import dev.highlander.internal.job.schedule.Turn;
 import dev.highlander.internal.reservation.Reserver;
 import dev.highlander.internal.supervisor.JvmExit;
 import dev.highlander.internal.supervisor.StopHooks;
+import dev.highlander.internal.thread.OwnedThreads;
 import dev.highlander.supervisor.Child;
 import dev.highlander.supervisor.Exit;
 import dev.highlander.supervisor.StopReason;
@@ -34,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The background work of commands is stopped after the last run, or at once if the key is lost. The child never ends before it.
  */
-final class JobsChild implements Child {
+final class JobsChild implements Child, OwnedThreads.Marking {
     /** How long an orderly stop waits for records after the last run. */
     private static final long RECORD_TIMEOUT_NANOS = 5_000_000_000L;
 

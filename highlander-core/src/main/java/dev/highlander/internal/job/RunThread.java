@@ -4,6 +4,7 @@ import dev.highlander.NotHeldException;
 import dev.highlander.Term;
 import dev.highlander.internal.parallel.AwaitedWorkers;
 import dev.highlander.internal.supervisor.ChildThreads;
+import dev.highlander.internal.thread.OwnedThreads;
 import dev.highlander.internal.thread.ThreadDump;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.Run;
@@ -77,6 +78,7 @@ final class RunThread implements Run, CommandRun {
         Throwable failure = null;
         String cut;
         try {
+            OwnedThreads.mark(Thread.currentThread());
             synchronized (this) {
                 thread = Thread.currentThread();
                 cut = interrupted;
@@ -108,6 +110,7 @@ final class RunThread implements Run, CommandRun {
                 report(failure, cut != null);
             }
         } finally {
+            OwnedThreads.unmark(Thread.currentThread());
             if (cut != null) {
                 listener.ended(this, ofCut, cut);
             } else if (failure instanceof CommandFailedException command) {
@@ -244,10 +247,13 @@ final class RunThread implements Run, CommandRun {
         if (owns(current)) {
             return () -> {};
         }
+        OwnedThreads.mark(current);
         adopted.add(current);
         ThreadDump.include(current);
         return () -> {
-            adopted.remove(current);
+            if (adopted.remove(current)) {
+                OwnedThreads.unmark(current);
+            }
             ThreadDump.forget(current);
         };
     }

@@ -13,6 +13,7 @@ import dev.highlander.internal.singleton.SingletonMachine.Event;
 import dev.highlander.internal.singleton.StopRules.CleanUp;
 import dev.highlander.internal.supervisor.OutageStop;
 import dev.highlander.internal.supervisor.TreeScope;
+import dev.highlander.internal.thread.OwnedThreads;
 import dev.highlander.internal.thread.WrongThread;
 import dev.highlander.lock.Claim;
 import dev.highlander.lock.Hold;
@@ -44,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The supervisor of a wrapped child sees this runner as a {@link Child}.
  */
-public final class SingletonRunner implements Child, HintEvents {
+public final class SingletonRunner implements Child, OwnedThreads.Marking, HintEvents {
     /**
      * The settings of one runner.
      *
@@ -52,10 +53,7 @@ public final class SingletonRunner implements Child, HintEvents {
      * @param outerScope the place of a wrapped singleton under its supervisor
      */
     public record Settings(
-            SingletonMachine.Policy policy,
-            JvmHalt halt,
-            boolean isFreedByRestart,
-            @Nullable TreeScope outerScope) {}
+            SingletonMachine.Policy policy, JvmHalt halt, boolean isFreedByRestart, @Nullable TreeScope outerScope) {}
 
     private final SingletonView view;
     private final Time time;

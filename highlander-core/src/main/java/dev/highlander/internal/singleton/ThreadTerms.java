@@ -3,6 +3,7 @@ package dev.highlander.internal.singleton;
 import dev.highlander.Term;
 import dev.highlander.internal.job.OpenJob;
 import dev.highlander.internal.supervisor.ServiceChild;
+import dev.highlander.internal.thread.OwnedThreads;
 import dev.highlander.internal.thread.ThreadDump;
 import dev.highlander.lock.Subscription;
 import dev.highlander.time.Time;
@@ -42,20 +43,36 @@ public final class ThreadTerms {
         if (lent != null || ServiceChild.isInStopOfComponent()) {
             return Optional.ofNullable(lent);
         }
-        for (SingletonView each : WITH_CHILD) {
-            // Ask the jobs first, because a run can begin before the start of their child has returned.
-            for (OpenJob job : each.jobs()) {
-                Optional<Term> ofRun = job.termOf(thread);
-                if (ofRun.isPresent()) {
-                    return ofRun;
-                }
+        OwnedThreads.Mark mark = OwnedThreads.markOf(thread);
+        if (mark == null) {
+            return Optional.empty();
+        }
+        if (mark.lastOwner instanceof SingletonView last && WITH_CHILD.contains(last)) {
+            Optional<Term> term = termIn(last, thread);
+            if (term.isPresent()) {
+                return term;
             }
-            ChildUnderTerm present = each.child;
-            if (present != null && present.owns(thread)) {
-                return Optional.of(present.term());
+        }
+        for (SingletonView each : WITH_CHILD) {
+            Optional<Term> term = termIn(each, thread);
+            if (term.isPresent()) {
+                mark.lastOwner = each;
+                return term;
             }
         }
         return Optional.empty();
+    }
+
+    private static Optional<Term> termIn(SingletonView singleton, Thread thread) {
+        // Ask the jobs first, because a run can begin before the start of their child has returned.
+        for (OpenJob job : singleton.jobs()) {
+            Optional<Term> ofRun = job.termOf(thread);
+            if (ofRun.isPresent()) {
+                return ofRun;
+            }
+        }
+        ChildUnderTerm present = singleton.child;
+        return present != null && present.owns(thread) ? Optional.of(present.term()) : Optional.empty();
     }
 
     /** Makes the current thread part of the child of {@code term}, until the same thread closes the result. Loans may be nested. */

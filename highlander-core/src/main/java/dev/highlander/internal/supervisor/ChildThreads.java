@@ -1,6 +1,7 @@
 package dev.highlander.internal.supervisor;
 
 import dev.highlander.internal.thread.Daemons;
+import dev.highlander.internal.thread.OwnedThreads;
 import dev.highlander.internal.thread.ThreadDump;
 import dev.highlander.time.Agenda;
 import dev.highlander.time.Time;
@@ -14,10 +15,7 @@ import org.jspecify.annotations.Nullable;
  * are daemon threads with the child's context class loader. Agendas run none of the child's code, so they come from the
  * wrapped clock.
  */
-public record ChildThreads(
-        Time time,
-        @Nullable ThreadFactory factory,
-        @Nullable ClassLoader loader) implements Time {
+public record ChildThreads(Time time, @Nullable ThreadFactory factory, @Nullable ClassLoader loader) implements Time {
 
     /** Returns the clock of a child. A child without a factory of its own uses the factory of its tree. */
     public static Time of(Time time, @Nullable ThreadFactory factory, @Nullable ClassLoader loader) {
@@ -55,9 +53,11 @@ public record ChildThreads(
         Thread made = factory.newThread(() -> {
             if (ours.get()) {
                 ThreadDump.include(Thread.currentThread());
+                OwnedThreads.mark(Thread.currentThread());
                 try {
                     work.run();
                 } finally {
+                    OwnedThreads.unmark(Thread.currentThread());
                     ThreadDump.forget(Thread.currentThread());
                 }
             }

@@ -1,5 +1,6 @@
 package dev.highlander.internal.supervisor;
 
+import dev.highlander.internal.thread.OwnedThreads;
 import dev.highlander.supervisor.Child;
 import dev.highlander.supervisor.ChildRun;
 import dev.highlander.supervisor.Exit;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <S> the object that the start returned
  */
-public final class ServiceChild<S> implements Child, WorkProbe {
+public final class ServiceChild<S> implements Child, OwnedThreads.Marking, WorkProbe {
     /** The child whose stop the current thread runs. */
     private static final ThreadLocal<@Nullable ServiceChild<?>> STOPS = new ThreadLocal<>();
 

@@ -1,5 +1,6 @@
 package dev.highlander.internal.supervisor;
 
+import dev.highlander.internal.thread.OwnedThreads;
 import dev.highlander.supervisor.Child;
 import dev.highlander.supervisor.ChildRun;
 import dev.highlander.supervisor.Exit;
@@ -13,7 +14,7 @@ import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a task on a thread of its own, and interrupts that thread to stop it. */
-public final class TaskChild implements Child {
+public final class TaskChild implements Child, OwnedThreads.Marking {
     private static final Set<Thread> KILLED = ConcurrentHashMap.newKeySet();
 
     private final CompletableFuture<Exit> ended = new CompletableFuture<>();
