@@ -8,9 +8,12 @@ import dev.highlander.lock.Hold;
 import dev.highlander.lock.LocalLocks;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Subscription;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.WeakHashMap;
 import javax.annotation.concurrent.GuardedBy;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * integers as a node if just its first 32 bits match their namespace. A single number would have to match a key in all 64 bits.
  */
 public final class TermFence {
+    private static final Set<Locks> REQUIRED =
+            Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+
     private record Marks(long ofKey, long ofTerm) {}
 
     private final Hold hold;
@@ -38,6 +44,15 @@ public final class TermFence {
     TermFence(Hold hold, Locks locks) {
         this.hold = hold;
         this.locks = locks;
+    }
+
+    /** Asks for the fence on each data source that the singletons of {@code node} use. */
+    public static void requireOn(Locks node) {
+        REQUIRED.add(node);
+    }
+
+    public boolean isRequired() {
+        return REQUIRED.contains(locks);
     }
 
     /** Empty if Highlander has not made {@code term}. */

@@ -87,7 +87,11 @@ class ModulesArchitectureTest {
         Predicate<JavaClass> above =
                 FRONT_END.or(named("internal\\.(singleton|job|location|placement|request|status)\\..*"));
 
-        assertThat(usedBy(LOCK_SERVICE).filter(above)).isEmpty();
+        // That package lends the application's connections, and only shares its module with a lock service.
+        Predicate<JavaClass> loans = named("jdbc\\.internal\\.loan\\..*");
+
+        assertThat(usedBy(LOCK_SERVICE.and(loans.negate())).filter(above)).isEmpty();
+        assertThat(usedBy(loans).filter(above).map(JavaClass::getSimpleName)).containsOnly("TermFence");
     }
 
     @Test

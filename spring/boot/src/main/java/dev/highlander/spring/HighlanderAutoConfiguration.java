@@ -12,6 +12,7 @@ import dev.highlander.spring.internal.PlaceholderCheck;
 import dev.highlander.spring.internal.PropertyNameCheck;
 import dev.highlander.spring.internal.actuator.LastTransitions;
 import dev.highlander.spring.internal.actuator.LocksWatch;
+import dev.highlander.spring.internal.connections.FenceSwitch;
 import dev.highlander.spring.internal.connections.PoolWaitCheck;
 import dev.highlander.spring.internal.connections.TermConnections;
 import dev.highlander.spring.internal.locks.InitializedDatabase;
@@ -145,8 +146,8 @@ public class HighlanderAutoConfiguration {
     @Bean(TermConnections.BEAN)
     @ConditionalOnClass(name = TERM_DATA_SOURCE)
     @ConditionalOnSwitch(ABORT_CONNECTIONS)
-    static TermConnections highlanderTermConnections() {
-        return new TermConnections();
+    static TermConnections highlanderTermConnections(Environment environment) {
+        return new TermConnections(FenceSwitch.isOn(environment));
     }
 
     @Bean
@@ -254,6 +255,7 @@ public class HighlanderAutoConfiguration {
             OnSwitchCondition.warnIfChanged(
                     environment, ABORT_CONNECTIONS, beans.containsBeanDefinition(TermConnections.BEAN));
         }
+        FenceSwitch.refuseIfIneffective(environment, beans);
         return new SingletonsLifecycle(
                 highlander,
                 beans,

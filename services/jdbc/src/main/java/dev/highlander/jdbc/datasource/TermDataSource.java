@@ -1,25 +1,14 @@
 package dev.highlander.jdbc.datasource;
 
 import dev.highlander.Term;
-import dev.highlander.internal.thread.ConnectionHook;
-import dev.highlander.jdbc.internal.connection.Abort;
-import dev.highlander.jdbc.internal.connection.Borrower;
-import dev.highlander.jdbc.internal.connection.DetachedCall;
-import dev.highlander.jdbc.internal.connection.DetachedCall.Work;
-import dev.highlander.jdbc.internal.connection.Detaching;
-import dev.highlander.jdbc.internal.connection.PoolSettings;
-import dev.highlander.lock.Subscription;
-import dev.highlander.supervisor.StopReason;
+import dev.highlander.jdbc.internal.loan.Detaching;
+import dev.highlander.jdbc.internal.loan.KnownPool;
+import dev.highlander.jdbc.internal.loan.Lender;
 import java.io.PrintWriter;
-import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.SQLNonTransientConnectionException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.logging.Logger;
 import javax.sql.DataSource;
 
@@ -42,51 +31,58 @@ import javax.sql.DataSource;
  * pollers in Spring Boot. No connection needs a {@code socketTimeout}.
  */
 public final class TermDataSource implements DataSource {
-    /** Agroal is left out, because under JTA it binds a connection to the transaction of a thread. */
-    private static final Set<String> KNOWN = Set.of(
-            "com.zaxxer.hikari.HikariDataSource",
-            "org.apache.tomcat.jdbc.pool.DataSource",
-            "org.apache.commons.dbcp2.BasicDataSource",
-            "org.apache.tomcat.dbcp.dbcp2.BasicDataSource",
-            "com.mchange.v2.c3p0.ComboPooledDataSource",
-            "org.postgresql.ds.PGSimpleDataSource");
-
-    /** The connections that inner data sources have tied to a term while this thread takes a connection from an outer one. */
-    private static final ThreadLocal<List<TermConnection>> INNER = new ThreadLocal<>();
-
     private final DataSource source;
-    private final boolean isPool;
+    private final Lender lender;
 
-    private TermDataSource(DataSource source, boolean isPool) {
+    private TermDataSource(DataSource source, boolean isSameForAllThreads, boolean isFenced) {
         this.source = source;
-        this.isPool = isPool;
+        this.lender = new Lender(source, KnownPool.of(source.getClass()), isSameForAllThreads, isFenced);
     }
 
     /**
-     * Takes connections from {@code source}, which you must still close yourself. For a {@linkplain #isKnownPool known pool},
-     * this is {@link #ofPool}. Any other source is called on the child's thread, so the child ends only if the abort ends its
-     * call.
+     * Takes connections from {@code source}, which you must still close yourself. On a {@linkplain #isKnownPool known pool}, a call is
+     * made on another thread if nothing else could end it.
+     *
+     * <p>Code that may depend on its thread is called on the child's thread, so the child ends only if the abort ends its call. That applies
+     * to any other source, to a pool with a hook of the application, and to a driver that wraps another.
      */
     public static DataSource of(DataSource source) {
-        Objects.requireNonNull(source, "source");
-        return new TermDataSource(source, isKnownPool(source.getClass()));
+        return new TermDataSource(Objects.requireNonNull(source, "source"), false, false);
     }
 
     /**
-     * Like {@link #of}, for a source whose connections are not bound to a thread, which rules out JTA. Calls that may wait for
-     * the database are made on another thread. So a child stops waiting when its term ends, whatever pool and driver do.
+     * Like {@link #of}, for a source in which nothing depends on its thread, which rules out JTA. All calls that may wait for the database
+     * are made on another thread. That is slower, but a child stops waiting when its term ends, whatever pool and driver do.
      */
     public static DataSource ofPool(DataSource pool) {
-        return new TermDataSource(Objects.requireNonNull(pool, "pool"), true);
+        return Objects.requireNonNull(pool, "pool") instanceof TermDataSource tied
+                ? new TermDataSource(tied.source, true, tied.lender.isFenced())
+                : new TermDataSource(pool, true, false);
     }
 
     /**
-     * Whether {@link #of} treats a data source of this class as {@link #ofPool} does. True for HikariCP, Tomcat's pool, DBCP and
+     * Like {@link #of}, and also fences transactions on Postgres. Before its first statement, each term ends the transactions that earlier
+     * terms of its key have left open, so these can neither commit late nor block it. That costs a round trip in each transaction.
+     *
+     * <p>All nodes must use this method. It does not cover autocommit, {@code BEGIN} and {@code COMMIT} as SQL, or threads without a term.
+     * Deployments that share a database need distinct namespaces. On another database, or if the lock service allows two copies, a
+     * warning says that the fence is off.
+     *
+     * @param source a pool, or the result of {@link #of} or {@link #ofPool}
+     */
+    public static DataSource fenced(DataSource source) {
+        return Objects.requireNonNull(source, "source") instanceof TermDataSource tied
+                ? new TermDataSource(tied.source, tied.lender.isSameForAllThreads(), true)
+                : new TermDataSource(source, false, true);
+    }
+
+    /**
+     * Whether {@link #of} may call a data source of this class on another thread. True for HikariCP, Tomcat's pool, DBCP and
      * Tomcat's copy of it, c3p0 and {@code PGSimpleDataSource}. False for their subclasses, which may choose a connection by the current
      * thread.
      */
     public static boolean isKnownPool(Class<?> type) {
-        return KNOWN.contains(type.getName());
+        return KnownPool.of(type) != null;
     }
 
     /**
@@ -97,89 +93,22 @@ public final class TermDataSource implements DataSource {
      */
     public static Connection tie(Connection connection) throws SQLException {
         Optional<Term> term = Term.current();
-        return term.isEmpty() ? connection : tie(connection, term.get(), false);
-    }
-
-    private static Connection tie(Connection connection, Term term, boolean detached) throws SQLException {
-        if (!term.isHeld()) {
-            DetachedCall.THREADS.execute(() -> Abort.closeQuietly(connection));
-            throw over(term);
-        }
-        TermConnection tied =
-                JdbcProxy.owner(connection).orElseGet(() -> TermConnection.of(connection, term, detached));
-        List<TermConnection> inner = INNER.get();
-        if (inner != null) {
-            inner.add(tied);
-        }
-        return tied.proxy();
-    }
-
-    private static SQLException over(Term term) {
-        return new SQLNonTransientConnectionException(
-                (term.isKilled()
-                                ? "The work under the key " + term.key() + " was stopped. End this task"
-                                : "The key " + term.key()
-                                        + " is lost, so another node may start the same work. End this copy")
-                        + ": it gets no connection any more.",
-                "08003");
+        return term.isEmpty() ? connection : Lender.tie(connection, term.get());
     }
 
     @Override
     public Connection getConnection() throws SQLException {
-        return take(source::getConnection);
+        return lender.lend(source::getConnection);
     }
 
     @Override
     public Connection getConnection(String user, String password) throws SQLException {
-        return take(() -> source.getConnection(user, password));
-    }
-
-    private Connection take(Work<Connection> request) throws SQLException {
-        Term term = Term.current().orElse(null);
-        if (term == null) {
-            Borrower handler = Borrower.OF_THREAD.get();
-            return handler == null ? request.run() : handler.borrow(source, request);
-        }
-        if (!term.isHeld()) {
-            throw over(term);
-        }
-        Connection connection = isPool
-                ? DetachedCall.run(request, () -> term.isHeld() ? null : over(term), Abort::closeQuietly)
-                : takeHere(request, term);
-        return tie(connection, term, isPool);
-    }
-
-    /**
-     * Takes a connection on the caller's thread. The source may open connections through another {@code TermDataSource}. Only
-     * the returned connection stays tied, because a pool shares the other connections among all threads.
-     */
-    private Connection takeHere(Work<Connection> request, Term term) throws SQLException {
-        List<TermConnection> outer = INNER.get();
-        List<TermConnection> inner = new ArrayList<>();
-        Subscription hook = term.onStop((ConnectionHook<StopReason>) why -> {
-            if (!term.isHeld()) {
-                TermConnection.LOG.log(
-                        Level.WARNING,
-                        "The key " + term.key() + " is lost during "
-                                + PoolSettings.typeOf(source) + ".getConnection(), which may ignore the interrupt. "
-                                + TermConnection.ADVICE);
-            }
-        });
-        INNER.set(inner);
-        try {
-            Connection taken = request.run();
-            JdbcProxy.owner(taken).ifPresent(inner::remove);
-            return taken;
-        } finally {
-            hook.close();
-            INNER.set(outer);
-            inner.forEach(TermConnection::untie);
-        }
+        return lender.lend(() -> source.getConnection(user, password));
     }
 
     @Override
     public boolean isWrapperFor(Class<?> type) throws SQLException {
-        return (isPool && type == Detaching.class)
+        return (type == Detaching.class && (lender.pool() != null || lender.isSameForAllThreads()))
                 || type.isInstance(this)
                 || type.isInstance(source)
                 || source.isWrapperFor(type);

@@ -11,6 +11,7 @@ import dev.highlander.Term;
 import dev.highlander.embedded.MySqlServer;
 import dev.highlander.embedded.MySqlServer.Make;
 import dev.highlander.internal.reservation.Reserver;
+import dev.highlander.internal.singleton.ThreadTerms;
 import dev.highlander.lock.Subscription;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
@@ -43,8 +44,9 @@ class MariaDbFailoverTest {
 
             long session = TiedConnectionTest.inOneTerm(() -> {
                 Term run = withOutages(Term.current().orElseThrow(), server.url());
-                try (Connection tied =
-                        TermConnection.of(pool.getConnection(), run, true).proxy()) {
+                Subscription lent = ThreadTerms.lend(run);
+                try (lent;
+                        Connection tied = TermDataSource.of(pool).getConnection()) {
                     long id = ask(tied, "select connection_id()");
                     FutureTask<Long> call = new FutureTask<>(() -> ask(tied, "select get_lock('busy', 600)"));
                     new Thread(call).start();

@@ -23,6 +23,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     step-down and move that is sent to all instances.
  * @param callPatience How long a request to a singleton waits for an instance that runs it.
  * @param abortConnections Whether the database connections of a singleton are aborted when its key is lost.
+ * @param fenceTransactions Whether a new holder ends the transactions that earlier holders have left open in Postgres, so that they can
+ *     neither commit late nor block it. It costs a round trip in each transaction.
  * @param postgres Settings of advisory locks on Postgres.
  * @param jdbc Settings of SQL tables.
  * @param redis Settings of Redis.
@@ -40,6 +42,7 @@ public record AddedProperties(
         boolean storedRequestsOnly,
         @DefaultValue("30s") Duration callPatience,
         @DefaultValue("true") boolean abortConnections,
+        boolean fenceTransactions,
         Postgres postgres,
         Jdbc jdbc,
         Redis redis,
@@ -67,10 +70,7 @@ public record AddedProperties(
      *     failover. Each failover must then break all connections, or two copies may run.
      * @param schema Schema of the tables in which keys are kept on a SQL database. By default, where the data source finds them.
      */
-    public record Jdbc(
-            boolean notReplicated,
-            boolean portable,
-            @Nullable String schema) {}
+    public record Jdbc(boolean notReplicated, boolean portable, @Nullable String schema) {}
 
     /**
      * Settings of Redis.

@@ -21,8 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param url its own URL, or else that of {@code inner}
  * @param inner the settings of the data source that it wraps; null if it has a URL of its own
  */
-public record PoolSettings(
-        DataSource source, String url, @Nullable PoolSettings inner) {
+public record PoolSettings(DataSource source, String url, @Nullable PoolSettings inner) {
     static final String HIKARI = "com.zaxxer.hikari.HikariDataSource";
     static final String TOMCAT = "org.apache.tomcat.jdbc.pool.DataSource";
 
@@ -51,10 +50,7 @@ public record PoolSettings(
      *
      * @param properties a copy, whose values need not be strings
      */
-    public record LogIn(
-            Properties properties,
-            @Nullable String user,
-            @Nullable String password) {
+    public record LogIn(Properties properties, @Nullable String user, @Nullable String password) {
         /** Leaves out the secrets. */
         @Override
         public String toString() {
@@ -79,6 +75,22 @@ public record PoolSettings(
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         }
+    }
+
+    /** Returns the driver's properties beside the URL, or none if they are hidden. This asks no provider of credentials. */
+    public static Properties driverPropertiesOf(DataSource source) {
+        try {
+            return driverProperties(settings(source, LENIENT), LENIENT);
+        } catch (IllegalArgumentException e) {
+            return new Properties();
+        }
+    }
+
+    private static Properties driverProperties(Object settings, Getters getters) {
+        Properties properties = new Properties();
+        Object shown = getters.first(settings, PROPERTIES, any -> true);
+        copy(shown == null ? hiddenProperties(settings) : shown, properties);
+        return properties;
     }
 
     private static Optional<PoolSettings> find(DataSource source, Getters getters, Class<?>... drivers) {
@@ -106,11 +118,9 @@ public record PoolSettings(
             return new LogIn(ofAgroal(agroal), null, null);
         }
         Object settings = settings(source, STRICT);
-        Properties properties = new Properties();
-        if (unstartedType(settings, STRICT) == null) { // otherwise the properties are set on the inner data source
-            Object shown = STRICT.first(settings, PROPERTIES, any -> true);
-            copy(shown == null ? hiddenProperties(settings) : shown, properties);
-        }
+        // The properties of an unstarted type are set on the inner data source.
+        Properties properties =
+                unstartedType(settings, STRICT) == null ? driverProperties(settings, STRICT) : new Properties();
         Object provider = STRICT.value(settings, "getCredentialsProvider");
         Object credentials = provider == null ? settings : STRICT.value(provider, "getCredentials");
         return new LogIn(properties, string(credentials, USERS), string(credentials, PASSWORDS));

@@ -4,11 +4,14 @@ import dev.highlander.Term;
 import dev.highlander.internal.node.OpenSingletons;
 import dev.highlander.internal.reservation.Reserver;
 import dev.highlander.internal.singleton.CutOff;
+import dev.highlander.internal.singleton.TermFence;
 import dev.highlander.internal.singleton.report.HangWatch;
-import dev.highlander.jdbc.internal.connection.Borrower;
+import dev.highlander.jdbc.internal.loan.HandlerScope;
 import dev.highlander.lock.Subscription;
 import java.lang.System.Logger.Level;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -32,15 +35,16 @@ public final class HandlerCutOff {
 
     static final System.Logger LOG = System.getLogger("dev.highlander.spring");
 
-    private static final boolean HAS_JDBC =
+    static final boolean HAS_JDBC =
             ClassUtils.isPresent("dev.highlander.jdbc.JdbcLocks", HandlerCutOff.class.getClassLoader());
 
-    private static final ThreadLocal<@Nullable HandlerConnections> OF_THREAD = new ThreadLocal<>();
+    /** The cut-off that covers each thread. Unlike a scope, it exists without the JDBC module too. */
+    private static final Map<Thread, HandlerCutOff> COVERED = new ConcurrentHashMap<>();
 
     private final @Nullable Term term;
     private final @Nullable CutOff decision;
     private final boolean keepsInterrupt;
-    private final Set<HandlerConnections> threads = ConcurrentHashMap.newKeySet();
+    private final Set<HandlerScope> scopes = ConcurrentHashMap.newKeySet();
 
     /** The handlers whose messages stay with their source even before the cut-off. */
     private final Set<Thread> keeping = ConcurrentHashMap.newKeySet();
@@ -86,6 +90,9 @@ public final class HandlerCutOff {
 
     private static HandlerCutOff watched(Term term, @Nullable CutOff decision, boolean keepsInterrupt) {
         HandlerCutOff cutOff = new HandlerCutOff(term, decision, keepsInterrupt);
+        if (decision == null && TermFence.of(term).filter(TermFence::isRequired).isPresent()) {
+            FenceSwitch.warnOfUnfencedHandlers(term.key());
+        }
         Optional<String> url = Reserver.of(term).jdbcUrl();
         if (url.isPresent()) {
             OpenSingletons.workOf(term)
@@ -95,8 +102,11 @@ public final class HandlerCutOff {
     }
 
     private BooleanSupplier snapshot(String urlOfLocks) {
-        List<Loan> loans = threads.stream().flatMap(HandlerConnections::loans).toList();
-        return () -> loans.stream().anyMatch(loan -> !loan.endIfClosed() && loan.isFrom(urlOfLocks));
+        List<BooleanSupplier> all = new ArrayList<>();
+        for (HandlerScope scope : scopes) {
+            all.add(scope.snapshot(urlOfLocks));
+        }
+        return () -> all.stream().anyMatch(BooleanSupplier::getAsBoolean);
     }
 
     private void keepCurrentMessage(Runnable ownFence) {
@@ -111,8 +121,7 @@ public final class HandlerCutOff {
     }
 
     private boolean protectsCurrentThread() {
-        HandlerConnections connections = OF_THREAD.get();
-        return !isCalledOff && connections != null && threads.contains(connections);
+        return !isCalledOff && equals(COVERED.get(Thread.currentThread()));
     }
 
     public boolean isPossible() {
@@ -145,40 +154,23 @@ public final class HandlerCutOff {
 
     /** Notes the connections that the current thread borrows, until it closes the result. */
     public Subscription cover() {
-        if (term == null || OF_THREAD.get() != null) {
+        Thread thread = Thread.currentThread();
+        if (term == null || COVERED.putIfAbsent(thread, this) != null) {
             return () -> {};
         }
-        HandlerConnections connections =
-                new HandlerConnections(term, isPossible(), () -> refusesConnections, keepsInterrupt);
-        bind(connections);
-        threads.add(connections);
+        Subscription scope = HAS_JDBC ? new ScopeOwner().bind(term) : () -> {};
         return () -> {
-            threads.remove(connections);
-            keeping.remove(Thread.currentThread());
-            connections.loans().forEach(Loan::end);
-            OF_THREAD.remove();
-            if (HAS_JDBC) {
-                Borrower.OF_THREAD.remove();
-            }
+            scope.close();
+            keeping.remove(thread);
+            COVERED.remove(thread);
         };
     }
 
     /** Refuses the current thread all connections after {@code nanos}, for the rest of its life. */
     public void limitConnections(long nanos) {
-        long end = System.nanoTime() + nanos;
-        bind(new HandlerConnections(Objects.requireNonNull(term), true, () -> System.nanoTime() - end > 0, true));
-    }
-
-    /** A {@code TermDataSource} asks the borrower, because its class is final and so gets no proxy. */
-    private static void bind(HandlerConnections connections) {
-        OF_THREAD.set(connections);
         if (HAS_JDBC) {
-            Borrower.OF_THREAD.set(connections::borrow);
+            HandlerScope.limit(Objects.requireNonNull(term), nanos);
         }
-    }
-
-    static @Nullable HandlerConnections ofCurrentThread() {
-        return OF_THREAD.get();
     }
 
     private void cut(Term lost) {
@@ -186,14 +178,57 @@ public final class HandlerCutOff {
             return;
         }
         refusesConnections = true;
-        if (threads.isEmpty()) {
+        if (!COVERED.containsValue(this)) {
             return;
         }
-        threads.forEach(HandlerConnections::cut);
+        for (HandlerScope scope : scopes) {
+            scope.cutOff();
+        }
         LOG.log(
                 Level.WARNING,
                 "{0} has lost its key and has not stopped in time, so its handlers lose their database connections. The messages in"
                         + " hand are not acknowledged, and the next holder may repeat them.",
                 lost.key());
+    }
+
+    /** A separate class, because the JDBC module may be absent. */
+    private final class ScopeOwner implements HandlerScope.Owner {
+        Subscription bind(Term covered) {
+            HandlerScope scope = HandlerScope.bind(covered, this);
+            scopes.add(scope);
+            return () -> {
+                scopes.remove(scope);
+                scope.close();
+            };
+        }
+
+        @Override
+        public boolean mayCutOff() {
+            return isPossible();
+        }
+
+        @Override
+        public boolean refusesConnections() {
+            return refusesConnections;
+        }
+
+        @Override
+        public boolean keepsInterrupt() {
+            return keepsInterrupt;
+        }
+
+        @Override
+        public boolean allowsFence() {
+            boolean canKeepMessage = isPossible() && !isCalledOff;
+            if (!canKeepMessage) {
+                FenceSwitch.warnOfUnfencedHandlers(Objects.requireNonNull(term).key());
+            }
+            return canKeepMessage;
+        }
+
+        @Override
+        public void keepCurrentMessage() {
+            Objects.requireNonNull(decision).keepCurrentMessage();
+        }
     }
 }

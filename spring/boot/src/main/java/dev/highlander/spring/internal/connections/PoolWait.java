@@ -1,10 +1,9 @@
 package dev.highlander.spring.internal.connections;
 
 import com.zaxxer.hikari.HikariDataSource;
-import com.zaxxer.hikari.HikariPoolMXBean;
-import dev.highlander.jdbc.datasource.TermDataSource;
-import dev.highlander.jdbc.internal.connection.Detaching;
 import dev.highlander.jdbc.internal.connection.PoolSettings;
+import dev.highlander.jdbc.internal.loan.Detaching;
+import dev.highlander.jdbc.internal.loan.KnownPool;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
@@ -13,9 +12,8 @@ import org.springframework.util.ClassUtils;
 
 /** Tells how long a pool may block an interrupted singleton that asks for a connection. */
 final class PoolWait {
-    private static final String HIKARI_CLASS = "com.zaxxer.hikari.HikariDataSource";
-
-    static final boolean HIKARI = ClassUtils.isPresent(HIKARI_CLASS, PoolWait.class.getClassLoader());
+    static final boolean HIKARI =
+            ClassUtils.isPresent("com.zaxxer.hikari.HikariDataSource", PoolWait.class.getClassLoader());
 
     private PoolWait() {}
 
@@ -28,21 +26,13 @@ final class PoolWait {
         return HIKARI ? Hikari.of(source, tied) : Optional.empty();
     }
 
-    static boolean isHikari(Class<?> type) {
-        return type.getName().equals(HIKARI_CLASS);
-    }
-
-    /** Whether {@code type} is known and keeps connections, which the driver's own data source does not. */
-    static boolean isPool(Class<?> type) {
-        return TermDataSource.isKnownPool(type) && !type.getName().startsWith("org.postgresql.");
-    }
-
     /** Returns the known pool inside {@code source}, unless a singleton's wait for it ends with the term. */
     static Optional<DataSource> hiddenIn(DataSource source) {
         try {
             PoolSettings layer = PoolSettings.of(source).orElse(null);
             while (layer != null && !layer.source().isWrapperFor(Detaching.class)) {
-                if (isPool(layer.source().getClass())) {
+                KnownPool pool = KnownPool.of(layer.source().getClass());
+                if (pool != null && pool != KnownPool.UNPOOLED) {
                     return Optional.of(layer.source());
                 }
                 layer = layer.inner();
@@ -53,22 +43,8 @@ final class PoolWait {
         }
     }
 
-    /** Lets a thread that waits for {@code source} notice its interrupt after the check of the present connection. */
-    static void shorten(Object source) {
-        if (HIKARI) {
-            Hikari.evictIdle(source);
-        }
-    }
-
     /** A separate class, because HikariCP may be absent. */
     private static final class Hikari {
-        static void evictIdle(Object source) {
-            HikariPoolMXBean pool = source instanceof HikariDataSource hikari ? hikari.getHikariPoolMXBean() : null;
-            if (pool != null) {
-                pool.softEvictConnections();
-            }
-        }
-
         /**
          * HikariCP validates its idle connections one by one. After each dead connection it checks its timeout, but not the
          * interrupt flag.

@@ -158,7 +158,7 @@ public record PoolWaitCheck(Lease lease, boolean halts) {
     }
 
     /** A separate class, because {@link TermDataSource} may be absent. */
-    private static final class Tied {
+    static final class Tied {
         static boolean is(DataSource source) {
             try {
                 return source.isWrapperFor(TermDataSource.class);

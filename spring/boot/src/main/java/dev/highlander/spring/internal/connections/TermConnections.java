@@ -2,9 +2,13 @@ package dev.highlander.spring.internal.connections;
 
 import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.pool.ProxyConnection;
-import dev.highlander.Term;
+import dev.highlander.Highlander;
+import dev.highlander.internal.singleton.TermFence;
 import dev.highlander.jdbc.datasource.TermDataSource;
-import dev.highlander.jdbc.internal.connection.Detaching;
+import dev.highlander.jdbc.internal.loan.Detaching;
+import dev.highlander.jdbc.internal.loan.KnownPool;
+import dev.highlander.jdbc.internal.loan.Lender;
+import dev.highlander.lock.Locks;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -56,7 +60,10 @@ public final class TermConnections extends AbstractBeanFactoryAwareAdvisingPostP
     /** The data sources that other beans already hold, because of a circular dependency. Spring refuses a proxy for them. */
     private final transient Set<String> handedOut = ConcurrentHashMap.newKeySet();
 
-    public TermConnections() {
+    private final boolean fencesTransactions;
+
+    public TermConnections(boolean fencesTransactions) {
+        this.fencesTransactions = fencesTransactions;
         advisor = new DefaultPointcutAdvisor(new Methods(), new Tie());
         setProxyTargetClass(true);
         setOrder(HIGHEST_PRECEDENCE);
@@ -73,6 +80,10 @@ public final class TermConnections extends AbstractBeanFactoryAwareAdvisingPostP
     /** A data source that can't have a proxy stays as it is; {@link PoolWaitCheck} warns of it. */
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
+        // Here, because another bean may start a singleton as soon as it has either of the two.
+        if (fencesTransactions && (bean instanceof Highlander node ? node.locks() : bean) instanceof Locks locks) {
+            TermFence.requireOn(locks);
+        }
         if (handedOut.remove(name)) {
             return bean;
         }
@@ -169,7 +180,7 @@ public final class TermConnections extends AbstractBeanFactoryAwareAdvisingPostP
             }
             // Not !takesConnection: Spring has replaced a bridge method by the one with the narrower type.
             if (isOfWrapper(call.getMethod())) {
-                if (call.getArguments()[0] == Detaching.class && isOfKnownPool(call)) {
+                if (call.getArguments()[0] == Detaching.class && poolOf(call) != null) {
                     return true;
                 }
                 return call.getArguments()[0] instanceof Class<?> type && NAMES.contains(type.getName())
@@ -177,14 +188,7 @@ public final class TermConnections extends AbstractBeanFactoryAwareAdvisingPostP
                         : call.proceed();
             }
             try {
-                if (Term.current().isPresent()) {
-                    return PoolDemand.borrow(Objects.requireNonNull(call.getThis()), tied(call));
-                }
-                HandlerConnections handler = HandlerCutOff.ofCurrentThread();
-                return handler == null
-                        ? call.proceed()
-                        : handler.borrow(
-                                (DataSource) Objects.requireNonNull(call.getThis()), rest(call)::getConnection);
+                return borrow(call);
             } finally {
                 if (PoolWait.HIKARI) {
                     HikariField.show(call);
@@ -202,21 +206,32 @@ public final class TermConnections extends AbstractBeanFactoryAwareAdvisingPostP
                     : true;
         }
 
-        private static DataSource tied(MethodInvocation call) {
-            return isOfKnownPool(call) ? TermDataSource.ofPool(rest(call)) : TermDataSource.of(rest(call));
+        private static Connection borrow(MethodInvocation call) throws SQLException {
+            // A proxy whose advice does all the work has no target.
+            DataSource source =
+                    (DataSource) Objects.requireNonNullElse(call.getThis(), ((ProxyMethodInvocation) call).getProxy());
+            PoolDemand demand = PoolDemand.ofCurrentThread();
+            return new Lender(source, poolOf(call), false, false).lend(() -> {
+                if (demand != null) {
+                    demand.warnIfUsedUp(source);
+                }
+                return proceed(call);
+            });
         }
 
-        private static boolean isOfKnownPool(MethodInvocation call) {
+        private static @Nullable KnownPool poolOf(MethodInvocation call) {
             Object source = call.getThis();
-            return source != null && TermDataSource.isKnownPool(ClassUtils.getUserClass(source));
+            return source == null ? null : KnownPool.of(ClassUtils.getUserClass(source));
         }
 
-        /** Returns a data source that proceeds with {@code call}. */
-        private static DataSource rest(MethodInvocation call) {
-            return (DataSource) Proxy.newProxyInstance(
-                    Tie.class.getClassLoader(),
-                    new Class<?>[] {DataSource.class},
-                    (self, method, arguments) -> call.proceed());
+        /** Passes each result and each exception on unchanged, even the null of a mock. */
+        @SuppressWarnings({"unchecked", "NullAway"})
+        private static <E extends Throwable> Connection proceed(MethodInvocation call) throws E {
+            try {
+                return (Connection) call.proceed();
+            } catch (Throwable t) {
+                throw (E) t;
+            }
         }
     }
 

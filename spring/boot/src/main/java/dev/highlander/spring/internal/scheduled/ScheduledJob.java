@@ -129,7 +129,7 @@ final class ScheduledJob {
         }
         ScheduledCall call = new ScheduledCall(run, term().orElse(run.term()), () -> {
             entering.set(run);
-            processor.poolDemand().countDuring(key, traced);
+            processor.poolDemand().countDuring(run.term(), traced);
         });
         CompletableFuture<Optional<Throwable>> end =
                 run.isByHand() ? nextByHand.getAndSet(new CompletableFuture<>()) : new CompletableFuture<>();

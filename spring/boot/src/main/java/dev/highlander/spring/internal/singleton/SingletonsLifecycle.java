@@ -9,6 +9,7 @@ import dev.highlander.lock.StuckChildException;
 import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.spring.HighlanderProperties;
 import dev.highlander.spring.internal.actuator.LocksWatch;
+import dev.highlander.spring.internal.connections.FenceSwitch;
 import dev.highlander.spring.internal.connections.PoolWaitCheck;
 import dev.highlander.spring.internal.messaging.Receivers;
 import java.lang.System.Logger.Level;
@@ -159,6 +160,7 @@ public final class SingletonsLifecycle
             order.stopBefore(singleton.bean());
         }
         found.stream().filter(each -> each.scheduled() == null).forEach(this::warnOfLongStop);
+        FenceSwitch.warnOfUnfencedSources(beans);
         if (!found.isEmpty()) {
             List<Duration> outageGraces = found.stream()
                     .filter(each -> each.watch() == null)

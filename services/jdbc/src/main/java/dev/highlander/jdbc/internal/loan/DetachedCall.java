@@ -1,6 +1,7 @@
-package dev.highlander.jdbc.internal.connection;
+package dev.highlander.jdbc.internal.loan;
 
 import dev.highlander.internal.thread.Daemons;
+import dev.highlander.lock.Key;
 import java.sql.SQLException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -26,9 +27,9 @@ public final class DetachedCall<T> implements Runnable {
     private static final String IDLE = "highlander-jdbc-call";
 
     /** How long an idle thread lives. It is short, because that thread keeps an undeployed web application in memory. */
-    public static final long IDLE_MILLIS = 1_000;
+    static final long IDLE_MILLIS = 1_000;
 
-    public static final ExecutorService THREADS = new ThreadPoolExecutor(
+    static final ExecutorService THREADS = new ThreadPoolExecutor(
             0,
             Integer.MAX_VALUE,
             IDLE_MILLIS,
@@ -40,6 +41,7 @@ public final class DetachedCall<T> implements Runnable {
         T run() throws SQLException;
     }
 
+    private final String threadName;
     private final Work<T> work;
     private final Consumer<T> late;
     private final Thread caller = Thread.currentThread();
@@ -53,7 +55,9 @@ public final class DetachedCall<T> implements Runnable {
     @GuardedBy("this")
     private boolean interrupted;
 
-    private DetachedCall(Work<T> work, Consumer<T> late) {
+    private DetachedCall(Key key, Work<T> work, Consumer<T> late) {
+        String name = caller.getName();
+        this.threadName = name.contains(key.toString()) ? name : (name + " for " + key).strip();
         this.work = work;
         this.late = late;
     }
@@ -61,12 +65,13 @@ public final class DetachedCall<T> implements Runnable {
     /**
      * Returns the result of {@code work}. An interrupt of the current thread is passed on to the worker thread.
      *
+     * @param key joins the caller's name in that of the worker, so that logs and a pool's leak report lead to the singleton
      * @param giveUp returns the exception with which the wait ends, or null to go on waiting
      * @param late gets a result that comes after the wait has ended
      */
-    public static <T> T run(Work<T> work, Supplier<@Nullable SQLException> giveUp, Consumer<T> late)
+    static <T> T run(Key key, Work<T> work, Supplier<@Nullable SQLException> giveUp, Consumer<T> late)
             throws SQLException {
-        DetachedCall<T> call = new DetachedCall<>(work, late);
+        DetachedCall<T> call = new DetachedCall<>(key, work, late);
         THREADS.execute(call);
         return call.await(giveUp);
     }
@@ -121,7 +126,7 @@ public final class DetachedCall<T> implements Runnable {
     @Override
     public void run() {
         Thread thread = Thread.currentThread();
-        thread.setName(caller.getName()); // logs and leak reports should name the caller
+        thread.setName(threadName);
         thread.setContextClassLoader(caller.getContextClassLoader()); // the first call may load the driver
         begin(thread);
         try {
@@ -147,7 +152,7 @@ public final class DetachedCall<T> implements Runnable {
     }
 
     /** Throws {@code failure} if it is unchecked, and else returns it for the caller to throw. */
-    public static SQLException unchecked(Throwable failure) {
+    static SQLException unchecked(Throwable failure) {
         if (failure instanceof RuntimeException unchecked) {
             throw unchecked;
         }

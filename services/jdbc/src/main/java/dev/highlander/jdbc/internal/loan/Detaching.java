@@ -1,4 +1,4 @@
-package dev.highlander.jdbc.internal.connection;
+package dev.highlander.jdbc.internal.loan;
 
 /**
  * A data source says that it {@linkplain java.sql.Wrapper#isWrapperFor wraps} this type if a singleton waits for its connections in a

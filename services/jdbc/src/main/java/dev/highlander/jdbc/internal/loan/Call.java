@@ -1,0 +1,22 @@
+package dev.highlander.jdbc.internal.loan;
+
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** A call that may be waiting for the server. */
+final class Call {
+    final Object target;
+    final String method;
+    final boolean isInPlace;
+    final long beganNanos = System.nanoTime();
+    final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+
+    /** Completes when the application's cancel of this call can no longer hit a later statement. */
+    volatile @Nullable CompletableFuture<?> cancel;
+
+    Call(Object target, String method, boolean isInPlace) {
+        this.target = target;
+        this.method = method;
+        this.isInPlace = isInPlace;
+    }
+}

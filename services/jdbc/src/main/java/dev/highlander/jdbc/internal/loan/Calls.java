@@ -1,0 +1,84 @@
+package dev.highlander.jdbc.internal.loan;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+
+/** The calls of one connection that are in progress. There are several only if the application shares the connection among threads. */
+final class Calls {
+    /** How soon a cancel is repeated, because a server ignores one that arrives before the statement. */
+    static final long CANCEL_AGAIN_MILLIS = 50;
+
+    private final List<Call> running = new CopyOnWriteArrayList<>();
+
+    boolean isEmpty() {
+        return running.isEmpty();
+    }
+
+    List<Call> list() {
+        return List.copyOf(running);
+    }
+
+    void add(Call call) {
+        running.add(call);
+    }
+
+    void end(Call call) {
+        running.remove(call);
+        call.ended.complete(true);
+    }
+
+    /** Completes when the present calls have ended. */
+    CompletableFuture<?> ended() {
+        return CompletableFuture.allOf(running.stream().map(call -> call.ended).toArray(CompletableFuture<?>[]::new));
+    }
+
+    boolean anyBeganBefore(long nanos) {
+        return running.stream().anyMatch(call -> call.beganNanos - nanos < 0);
+    }
+
+    /**
+     * Ends a statement that runs in place on Postgres, before the application's {@code cancel} or {@code close} reaches the driver. The
+     * driver would make that statement's thread wait for its cancel, where no abort ends the wait.
+     *
+     * @param target that statement, or its connection
+     * @param repeats whether to go on until the statement has ended
+     * @return whether there was such a statement
+     */
+    boolean cancelInPlace(Connection handle, Object target, boolean repeats) throws SQLException {
+        for (Call call : running) {
+            if (call.isInPlace && call.method.startsWith("execute") && (call.target == target || handle == target)) {
+                do {
+                    cancel(handle, call);
+                } while (repeats && !endsSoon(call));
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void cancel(Connection handle, Call call) throws SQLException {
+        CompletableFuture<Boolean> sent = new CompletableFuture<>();
+        synchronized (this) {
+            CompletableFuture<?> earlier = call.cancel;
+            call.cancel = earlier == null ? sent : CompletableFuture.allOf(earlier, sent);
+        }
+        try {
+            if (!call.ended.isDone()) { // after the write above, which the statement's thread reads after its end
+                Cancel.send(handle, List.of());
+            }
+        } finally {
+            sent.complete(true);
+        }
+    }
+
+    private static boolean endsSoon(Call call) {
+        return call.ended
+                .copy()
+                .completeOnTimeout(false, CANCEL_AGAIN_MILLIS, TimeUnit.MILLISECONDS)
+                .join();
+    }
+}

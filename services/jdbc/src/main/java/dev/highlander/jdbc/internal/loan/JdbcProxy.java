@@ -1,0 +1,258 @@
+package dev.highlander.jdbc.internal.loan;
+
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLClientInfoException;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A proxy for a {@link TiedConnection}, or for one of its statements, result sets or metadata. Calls that may wait for the server go
+ * through that connection. Calls for a single row or parameter go straight to the driver, because there are millions of them.
+ */
+final class JdbcProxy implements InvocationHandler {
+    private static final Object[] NO_ARGUMENTS = {};
+
+    /**
+     * All public interfaces of a class. A proxy needs them, because applications cast to their driver's interfaces. Those of JDBC come
+     * first, so that a method which a driver declares again still arrives as that of JDBC.
+     */
+    private static final ClassValue<Class<?>[]> INTERFACES = new ClassValue<>() {
+        @Override
+        protected Class<?>[] computeValue(Class<?> type) {
+            Set<Class<?>> all = new LinkedHashSet<>();
+            for (Class<?> each = type; each != null; each = each.getSuperclass()) {
+                collect(each, all);
+            }
+            return all.stream()
+                    .sorted(Comparator.comparing(each -> !each.getPackageName().equals("java.sql")))
+                    .toArray(Class<?>[]::new);
+        }
+    };
+
+    private final TiedConnection owner;
+    private final Object target;
+
+    /** The proxy that returned this one. */
+    private final @Nullable Object parent;
+
+    private final RequestSize size;
+
+    /** The text of a prepared statement, or else the first text of a batch. */
+    private @Nullable String sql;
+
+    /** How many rows of a result set the driver has in memory; negative before the first row. */
+    private long rowsAtHand = -1;
+
+    private JdbcProxy(TiedConnection owner, Object target, @Nullable Object parent, @Nullable String sql) {
+        this.owner = owner;
+        this.target = target;
+        this.parent = parent;
+        this.sql = sql;
+        this.size = new RequestSize(sql);
+    }
+
+    static Connection of(TiedConnection owner, Connection target) {
+        return (Connection) new JdbcProxy(owner, target, null, null).as(Connection.class);
+    }
+
+    /** Returns the owner of {@code connection}, if the connection is such a proxy and is still tied to a term. */
+    static @Nullable TiedConnection owner(Connection connection) {
+        JdbcProxy handler = handlerOf(connection);
+        return handler != null && handler.owner.isTied() ? handler.owner : null;
+    }
+
+    private static @Nullable JdbcProxy handlerOf(@Nullable Object any) {
+        return any instanceof Proxy && Proxy.getInvocationHandler(any) instanceof JdbcProxy handler ? handler : null;
+    }
+
+    private static void collect(Class<?> type, Set<Class<?>> interfaces) {
+        for (Class<?> each : type.getInterfaces()) {
+            if (Modifier.isPublic(each.getModifiers()) && each.getModule().isExported(each.getPackageName())) {
+                interfaces.add(each);
+            }
+            collect(each, interfaces);
+        }
+    }
+
+    /** Returns a proxy with all interfaces of the target, or else with {@code type} alone. */
+    private Object as(Class<?> type) {
+        try {
+            return Proxy.newProxyInstance(target.getClass().getClassLoader(), INTERFACES.get(target.getClass()), this);
+        } catch (IllegalArgumentException | LinkageError e) {
+            // An interface is sealed, conflicts with another, or needs a missing class.
+            return Proxy.newProxyInstance(JdbcProxy.class.getClassLoader(), new Class<?>[] {type}, this);
+        }
+    }
+
+    @Override
+    public @Nullable Object invoke(Object self, Method method, @Nullable Object @Nullable [] arguments)
+            throws SQLException {
+        try {
+            return answer(self, method, JdbcMethod.of(method), arguments == null ? NO_ARGUMENTS : arguments);
+        } catch (SQLException e) {
+            // This method declares only a subclass, so its caller would get an UndeclaredThrowableException.
+            throw method.getName().equals("setClientInfo") && !(e instanceof SQLClientInfoException)
+                    ? new SQLClientInfoException(e.getMessage(), e.getSQLState(), Map.of(), e)
+                    : e;
+        }
+    }
+
+    private @Nullable Object answer(Object self, Method method, JdbcMethod known, @Nullable Object[] arguments)
+            throws SQLException {
+        switch (known.kind) {
+            case EQUALS -> {
+                return standsForTheSame(arguments[0]);
+            }
+            case HASH_CODE -> {
+                return System.identityHashCode(target);
+            }
+            case CLOSE_CONNECTION -> {
+                owner.close(known);
+                return null;
+            }
+            default -> {
+                if (owner.isCut()) {
+                    return afterCut(known.name);
+                }
+                Object result = passOn(method, known, arguments);
+                return result != null && known.returnsJdbcObject
+                        ? wrap(self, method.getReturnType(), result, arguments)
+                        : result;
+            }
+        }
+    }
+
+    private @Nullable Object passOn(Method method, JdbcMethod known, @Nullable Object[] arguments) throws SQLException {
+        switch (known.kind) {
+            case CALL -> {
+                return callThroughOwner(method, known, arguments);
+            }
+            case NEXT_ROW -> {
+                ResultSet rows = (ResultSet) target;
+                return fetches(rows) ? callThroughOwner(method, known, arguments) : (Object) rows.next();
+            }
+            case UNWRAP -> {
+                return unwrap(method, arguments);
+            }
+            case SET_PARAMETER -> size.setParameter(arguments[0], arguments[1]);
+            case ADD_BATCH -> {
+                size.addBatch(textIn(arguments));
+                sql = sql == null ? textIn(arguments) : sql;
+            }
+            default -> {}
+        }
+        return call(method, arguments);
+    }
+
+    private @Nullable Object callThroughOwner(Method method, JdbcMethod known, @Nullable Object[] arguments)
+            throws SQLException {
+        if (parent == null && known.returnsDriverObject) {
+            owner.noteDriverObject();
+        }
+        Object result;
+        if (owner.answersAtOnce(known)) {
+            result = call(method, arguments);
+        } else {
+            Object subject = arguments.length > 0 ? arguments[0] : sql;
+            long bytes = size.bytes() + RequestSize.of(arguments);
+            result = owner.call(target, known, subject, bytes, () -> Optional.ofNullable(call(method, arguments)))
+                    .orElse(null);
+        }
+        if (known.endsBatch) {
+            size.clearBatch();
+            sql = target instanceof PreparedStatement ? sql : null;
+        }
+        return result;
+    }
+
+    private static @Nullable String textIn(@Nullable Object[] arguments) {
+        return arguments.length > 0 && arguments[0] instanceof String text ? text : null;
+    }
+
+    /** Answers {@code unwrap} and {@code isWrapperFor}. */
+    private @Nullable Object unwrap(Method method, @Nullable Object[] arguments) throws SQLException {
+        boolean handsOut = method.getName().equals("unwrap");
+        if (handsOut) {
+            owner.noteDriverObject();
+        }
+        if (arguments.length == 1 && arguments[0] instanceof Class<?> type) {
+            if (type == Fence.class && owner.isFenced()) {
+                return true;
+            }
+            // A proxy can't extend a class of the target, and HikariCP's wrappers do not unwrap to themselves.
+            if (!type.isInterface() && type.isInstance(target)) {
+                return handsOut ? target : true;
+            }
+        }
+        return call(method, arguments);
+    }
+
+    /** Compares the targets, because each call of {@code getResultSet()} makes a new proxy of the same result set. */
+    private boolean standsForTheSame(@Nullable Object other) {
+        JdbcProxy handler = handlerOf(other);
+        if (handler != null) {
+            return handler.owner == owner && handler.target == target;
+        }
+        // Spring closes the connection that a statement names, unless it equals that of the transaction.
+        return !owner.wrapsStatements() && target.equals(other);
+    }
+
+    /** Answers without the driver, because an abandoned call may still hold the driver's locks. */
+    private @Nullable Object afterCut(String method) throws SQLException {
+        return switch (method) {
+            case "close", "cancel", "abort" -> null;
+            case "isClosed" -> true;
+            case "isValid" -> false;
+            case "toString" -> "aborted " + target.getClass().getName();
+            default -> throw owner.ended(null);
+        };
+    }
+
+    /** Whether the next row needs the server. A driver without a fetch size has read all rows already. */
+    private boolean fetches(ResultSet rows) throws SQLException {
+        boolean usedUp = rowsAtHand == 0;
+        if (rowsAtHand <= 0) {
+            int size = rows.getFetchSize();
+            rowsAtHand = size > 0 ? size : Long.MAX_VALUE;
+        }
+        rowsAtHand--;
+        return usedUp;
+    }
+
+    private @Nullable Object call(Method method, @Nullable Object[] arguments) throws SQLException {
+        try {
+            return method.invoke(target, arguments);
+        } catch (InvocationTargetException e) {
+            throw DetachedCall.unchecked(e.getCause() == null ? e : e.getCause());
+        } catch (IllegalAccessException e) {
+            throw new SQLException(e);
+        }
+    }
+
+    private Object wrap(Object self, Class<?> type, Object result, @Nullable Object[] arguments) {
+        if (type == Connection.class) {
+            // A pool's connection may return the one that it wraps. Callers repeat that until they reach the driver.
+            return parent == null && result != target ? result : owner.proxy();
+        }
+        if (!owner.wrapsStatements()) {
+            return result;
+        }
+        if (type == Statement.class && parent instanceof Statement) {
+            return parent;
+        }
+        return new JdbcProxy(owner, result, self, parent == null ? textIn(arguments) : null).as(type);
+    }
+}

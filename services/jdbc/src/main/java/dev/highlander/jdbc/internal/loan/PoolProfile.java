@@ -1,0 +1,112 @@
+package dev.highlander.jdbc.internal.loan;
+
+import dev.highlander.jdbc.internal.connection.PoolSettings;
+import dev.highlander.lock.Key;
+import java.lang.System.Logger.Level;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Objects;
+import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
+/** What Highlander has learned about one known pool. It chooses the {@link Route} of each connection, and warns of code that needs its thread. */
+final class PoolProfile {
+    private static final Map<DataSource, PoolProfile> OF_POOLS = Collections.synchronizedMap(new WeakHashMap<>());
+
+    /** With these, a small request can wait for something that no abort is known to end: another socket, a cancel or a file. */
+    private static final Pattern UNTESTED_SETTING = Pattern.compile(
+            "(?i)\\b(socketFactory|autoReconnect\\w*|queryTimeout|allowLoadLocalInfile\\w*)=(?!false|0)");
+
+    private static final Pattern SOCKET_TIMEOUT = Pattern.compile("(?i)\\bsocketTimeout=0*[1-9]");
+
+    private final KnownPool kind;
+    private final String url;
+    private final boolean hasUntestedSetting;
+    private final AtomicBoolean needsWarning;
+
+    /** By the name of the class below the pool. */
+    private final Map<String, Route> routes = new ConcurrentHashMap<>();
+
+    private final @Nullable String hook;
+    private volatile @Nullable String wrapper;
+
+    private PoolProfile(DataSource pool, KnownPool kind) {
+        this.kind = kind;
+        this.url = PoolSettings.urlOf(pool).orElse("");
+        this.hook = kind.hookIn(pool).orElse(null);
+        String settings = url + " " + PoolSettings.driverPropertiesOf(pool);
+        this.hasUntestedSetting = UNTESTED_SETTING.matcher(settings).find();
+        this.needsWarning = new AtomicBoolean(!SOCKET_TIMEOUT.matcher(settings).find());
+    }
+
+    /** Null until {@link #read} has returned for this pool. */
+    static @Nullable PoolProfile cached(DataSource pool) {
+        return OF_POOLS.get(pool);
+    }
+
+    /** This may wait for the server, because the getters of DBCP and c3p0 share a lock with the start of the pool. */
+    static PoolProfile read(DataSource pool, KnownPool kind) {
+        PoolProfile read = new PoolProfile(pool, kind);
+        return Objects.requireNonNullElse(OF_POOLS.putIfAbsent(pool, read), read);
+    }
+
+    /** HikariCP opens connections on threads of its own, so nothing below it can rely on the thread of a borrow. */
+    boolean mayDetachBorrow() {
+        return kind == KnownPool.HIKARI
+                || (hook == null && wrapper == null && !(routes.isEmpty() && Wrappers.looksWrapped(url)));
+    }
+
+    /** Examines the first connection of each class, which may wait for the server. */
+    Route routeOf(Connection below) {
+        if (hook != null) {
+            return Route.IN_PLACE;
+        }
+        String type = below.getClass().getName();
+        Route route = routes.get(type);
+        if (route == null) {
+            try {
+                route = routeOf(Wrappers.examine(below, url));
+                routes.put(type, route);
+            } catch (SQLException | RuntimeException e) {
+                // Wrong rows are worse than a halt. The next borrow asks again, because this connection may just be
+                // broken.
+                wrapper = Wrappers.nameOf(below);
+                return Route.IN_PLACE;
+            }
+        }
+        return route;
+    }
+
+    private Route routeOf(Wrappers.Finding finding) {
+        wrapper = finding.wrapper();
+        if (finding.wrapper() != null) {
+            return Route.IN_PLACE;
+        }
+        KnownDriver driver = finding.driver();
+        if (driver == null) {
+            return Route.UNTESTED;
+        }
+        Route tested = Route.of(kind, driver);
+        return tested.trustsAbort() && hasUntestedSetting ? new Route(Route.Detached.REMOTE, driver) : tested;
+    }
+
+    /** Warns once, unless the driver has a socket timeout already. */
+    void warnOfCallsInPlace(DataSource pool, Key key) {
+        if (needsWarning.getAndSet(false)) {
+            Scope.LOG.log(
+                    Level.WARNING,
+                    "The singleton " + key + " uses a " + PoolSettings.typeOf(pool) + " that calls "
+                            + (hook != null ? hook : wrapper)
+                            + ". That code may need thread-local values, so its calls stay on their thread, where a silent database can"
+                            + " block them until this JVM is halted. If it needs none, use TermDataSource.ofPool(dataSource). Otherwise give"
+                            + " the driver a socketTimeout, which also limits each healthy statement: with the default lease, 3 s for loops"
+                            + " and jobs, or 10 s for listeners and pollers.");
+        }
+    }
+}

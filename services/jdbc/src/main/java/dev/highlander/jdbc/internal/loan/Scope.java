@@ -1,0 +1,64 @@
+package dev.highlander.jdbc.internal.loan;
+
+import dev.highlander.Term;
+import dev.highlander.internal.singleton.TermFence;
+import java.sql.SQLException;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
+/** The connections that one loop, run or handler awaits or holds, and the rules by which it loses them. */
+abstract class Scope {
+    /** This logger keeps the name of earlier releases, because users have configured that name. */
+    static final System.Logger LOG = System.getLogger("dev.highlander.postgres");
+
+    final Term term;
+    final Set<Loan> loans = ConcurrentHashMap.newKeySet();
+    final @Nullable TermFence fence;
+
+    Scope(Term term) {
+        this.term = term;
+        this.fence = TermFence.of(term).orElse(null);
+    }
+
+    /** Opens a loan in the scope of the current thread. Null if that thread works for no singleton. */
+    static @Nullable Loan openLoan(DataSource source) {
+        Optional<Term> term = Term.current();
+        return term.isPresent() ? TaskScope.open(term.get(), source) : HandlerScope.open(source);
+    }
+
+    /** Whether the work gets no more connections. */
+    abstract boolean refuses();
+
+    abstract SQLException refusal();
+
+    /** Cuts the connection of {@code loan} if its time is over. This runs before each call, and must not block. */
+    abstract void cutIfDue(Loan loan);
+
+    /** Whether a borrow needs another thread. {@code pool} is null for an unknown source that the application has called a pool. */
+    abstract boolean detachesBorrow(@Nullable KnownPool pool);
+
+    /** Whether any call on a connection of {@code pool} may need another thread. */
+    abstract boolean detachesCalls(@Nullable KnownPool pool);
+
+    /** Whether statements get proxies even without a fence, so that they can be cancelled and detached. */
+    abstract boolean followsStatements();
+
+    /** Whether a connection must know its URL before it waits in a statement. */
+    boolean needsUrl() {
+        return false;
+    }
+
+    /** Runs on the borrower's thread, when the outermost {@code getConnection} is over. */
+    void afterBorrow(Loan loan) {}
+
+    /** Whether the fence may make this work fail. */
+    boolean allowsFence() {
+        return true;
+    }
+
+    /** Runs on the thread whose call the fence may have made to fail. */
+    void keepCurrentMessage() {}
+}

@@ -1,0 +1,287 @@
+package dev.highlander.jdbc.internal.loan;
+
+import dev.highlander.internal.singleton.TermFence;
+import dev.highlander.jdbc.internal.loan.DetachedCall.Work;
+import java.lang.System.Logger.Level;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A connection that its scope can {@linkplain Cut cut}, unless it was closed before. It makes each call on the thread that its
+ * {@link Route} names, and refuses all calls after the cut.
+ */
+final class TiedConnection {
+    private enum State {
+        OPEN,
+        /** The child is closing the connection, which may need an answer from the server. */
+        CLOSING,
+        CUT,
+        /** The connection no longer belongs to the term, and another thread may use it by now. */
+        UNTIED
+    }
+
+    final Calls calls = new Calls();
+    final Connection handle;
+    final Route route;
+    final Loan loan;
+    private final Scope scope;
+
+    /** Changed under the lock of this object. */
+    private volatile State state = State.OPEN;
+
+    private volatile Borrowed borrowed;
+    private volatile @Nullable Connection proxy;
+    private volatile @Nullable Cut cut;
+    private volatile @Nullable Fence fence;
+    private volatile @Nullable String url;
+    private volatile boolean hasHandedOutDriverObject;
+
+    TiedConnection(Loan loan, Borrowed borrowed) {
+        this.loan = loan;
+        this.scope = loan.scope;
+        this.borrowed = borrowed;
+        this.handle = borrowed.handle();
+        this.route = borrowed.route();
+    }
+
+    /** Returns the connection for the application. A handler gets the pool's own, unless a call must be detached or fenced. */
+    Connection proxy() {
+        Connection made = proxy;
+        if (made == null) {
+            made = wrapsStatements() || route.mayDetach() ? JdbcProxy.of(this, handle) : handle;
+            proxy = made;
+        }
+        return made;
+    }
+
+    boolean wrapsStatements() {
+        return scope.followsStatements() || fence != null;
+    }
+
+    /** Fences all later transactions. If the driver's connection is known, its database is cleared now, before a transaction can begin. */
+    void fence(TermFence term) throws SQLException {
+        if (fence != null) {
+            return;
+        }
+        Fence made = new Fence(term, loan.source(), borrowed, scope.term, () -> ensureNoSuccessor(term));
+        fence = made;
+        if (made.needsEarlyClearing()) {
+            await(begin(handle, "getConnection", false), () -> {
+                made.clearEarly();
+                return Optional.empty();
+            });
+        }
+    }
+
+    /** A refused transaction loses its connection, because a rollback could wait for a silent server, and a commit must not follow. */
+    private void ensureNoSuccessor(TermFence term) throws SQLException {
+        if (!term.excludesSuccessor()) {
+            cut(Cut.Reason.OVERDUE, 0);
+            throw ended(null);
+        }
+        refuseIfCut();
+    }
+
+    boolean isFenced() {
+        return fence != null && isTied();
+    }
+
+    boolean isCut() {
+        return state == State.CUT;
+    }
+
+    boolean isTied() {
+        return state != State.UNTIED;
+    }
+
+    void noteDriverObject() {
+        hasHandedOutDriverObject = true;
+    }
+
+    /** If so, the application can wait for the server unseen, as in {@code COPY}. */
+    boolean hasHandedOutDriverObject() {
+        return hasHandedOutDriverObject;
+    }
+
+    /** Whether no other call can hold the driver's locks, or can have filled the socket. */
+    private boolean isUndisturbed() {
+        return !hasHandedOutDriverObject && calls.isEmpty();
+    }
+
+    /** Whether a call of {@code method} needs no watching. */
+    boolean answersAtOnce(JdbcMethod method) {
+        return (route.isLocal(method) && isUndisturbed()) || !isTied();
+    }
+
+    /**
+     * Makes a call that may wait for the server.
+     *
+     * @param subject its first argument, or else the SQL that it executes
+     */
+    Optional<Object> call(
+            Object target, JdbcMethod method, @Nullable Object subject, long requestBytes, Work<Optional<Object>> work)
+            throws SQLException {
+        scope.cutIfDue(loan);
+        boolean isAbortable = !isCut() && isUndisturbed() && route.isAbortable(target, method, requestBytes);
+        return await(begin(target, method.name, isAbortable), () -> {
+            refuseIfCut();
+            if (method.executes) {
+                beforeExecution();
+            } else if (method.cancels && cancelsInPlaceOfDriver(target, method)) {
+                return Optional.empty();
+            }
+            Fence present = fence;
+            if (present != null) {
+                present.before(method, subject, hasHandedOutDriverObject);
+            }
+            return work.run();
+        });
+    }
+
+    /** Not later, because a waiting call may hold the driver's locks. Not earlier, because that would make a lazy data source connect. */
+    private void beforeExecution() {
+        Borrowed present = borrowed;
+        if (present.isWrapped()) {
+            borrowed = present.withCurrentDriver();
+        }
+        if (url == null && scope.needsUrl()) {
+            url = url();
+        }
+    }
+
+    /** Returns whether nothing of the call is left for the driver. */
+    private boolean cancelsInPlaceOfDriver(Object target, JdbcMethod method) throws SQLException {
+        boolean closes = method.name.equals("close");
+        return route.trustsAbort()
+                && route.driver() == KnownDriver.POSTGRES
+                && calls.cancelInPlace(handle, target, closes)
+                && !closes;
+    }
+
+    void close(JdbcMethod method) throws SQLException {
+        scope.cutIfDue(loan);
+        Call closing = beginClose(route.isAbortable(handle, method, 0));
+        if (closing != null) {
+            await(closing, () -> {
+                try (handle) {
+                    cancelsInPlaceOfDriver(handle, method);
+                    return Optional.empty();
+                } finally {
+                    synchronized (this) {
+                        state = State.UNTIED;
+                    }
+                    loan.end();
+                }
+            });
+        } else if (!isTied()) {
+            handle.close();
+        } else if (isCut()) {
+            Objects.requireNonNull(cut).close();
+        }
+    }
+
+    private synchronized @Nullable Call beginClose(boolean isAbortable) throws SQLException {
+        if (state != State.OPEN) {
+            return null;
+        }
+        state = State.CLOSING;
+        return begin(handle, "close", isAbortable);
+    }
+
+    /** Takes the lock, so that a cut sees each call that it does not refuse. */
+    private synchronized Call begin(Object target, String method, boolean isAbortable) throws SQLException {
+        refuseIfCut();
+        boolean mustStay = !route.mayDetach() || (target != handle && !scope.followsStatements());
+        Call call = new Call(target, method, mustStay || (isAbortable && isUndisturbed()));
+        calls.add(call);
+        return call;
+    }
+
+    private Optional<Object> await(Call call, Work<Optional<Object>> work) throws SQLException {
+        try {
+            return call.isInPlace ? run(call, work) : detach(() -> run(call, work));
+        } catch (SQLException e) {
+            Fence present = fence;
+            if (present != null && present.mayHaveCaused(e)) {
+                scope.keepCurrentMessage();
+            }
+            // A driver reports the cancel as a transient error, which invites a retry.
+            throw cut != null && !(e instanceof Cut.Ended) ? ended(e) : e;
+        }
+    }
+
+    private Optional<Object> run(Call call, Work<Optional<Object>> work) throws SQLException {
+        try {
+            return work.run();
+        } finally {
+            calls.end(call);
+            CompletableFuture<?> cancel = call.cancel;
+            if (cancel != null) {
+                detach(() -> Optional.ofNullable(cancel.join()));
+            }
+        }
+    }
+
+    private Optional<Object> detach(Work<Optional<Object>> work) throws SQLException {
+        return DetachedCall.run(scope.term.key(), work, this::giveUp, late -> {});
+    }
+
+    private @Nullable SQLException giveUp() {
+        scope.cutIfDue(loan);
+        Cut present = cut;
+        return present != null && present.isGivenUp() ? present.exception(null) : null;
+    }
+
+    private void refuseIfCut() throws SQLException {
+        if (isCut()) {
+            throw ended(null);
+        }
+    }
+
+    SQLException ended(@Nullable SQLException cause) {
+        Cut present = cut;
+        return present != null ? present.exception(cause) : scope.refusal();
+    }
+
+    /** Empty if the connection does not tell it. Before the first statement, this may wait for the server. */
+    String url() {
+        try {
+            String known = url;
+            return known != null
+                    ? known
+                    : Objects.requireNonNullElse(handle.getMetaData().getURL(), "");
+        } catch (SQLException | RuntimeException e) {
+            Scope.LOG.log(
+                    Level.DEBUG,
+                    "A connection does not report its URL, so Highlander can't abort it after an outage.",
+                    e);
+            return "";
+        }
+    }
+
+    /** Returns at once. Does nothing if the connection is cut or untied already. */
+    void cut(Cut.Reason reason, long cancelMillis) {
+        Cut made;
+        synchronized (this) {
+            if (state != State.OPEN && state != State.CLOSING) {
+                return;
+            }
+            made = new Cut(scope.term.key(), reason, borrowed, calls, state == State.CLOSING);
+            cut = made;
+            state = State.CUT;
+        }
+        made.start(cancelMillis);
+        loan.end();
+    }
+
+    /** Lets the connection outlive its term, unless it is cut already. */
+    synchronized void untie() {
+        if (state == State.OPEN) {
+            state = State.UNTIED;
+        }
+    }
+}

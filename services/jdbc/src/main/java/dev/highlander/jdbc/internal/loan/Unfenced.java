@@ -1,0 +1,45 @@
+package dev.highlander.jdbc.internal.loan;
+
+import dev.highlander.internal.singleton.TermFence;
+import dev.highlander.jdbc.internal.connection.PoolSettings;
+import dev.highlander.jdbc.internal.connection.PublicUrl;
+import java.lang.System.Logger.Level;
+import java.util.Collections;
+import java.util.Optional;
+import java.util.Set;
+import java.util.WeakHashMap;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
+/** Names each data source once whose transactions stay unfenced, although the application has asked for the fence. */
+final class Unfenced {
+    private static final Set<Object> NAMED =
+            Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+
+    private Unfenced() {}
+
+    /** Returns whether the lock service allows the fence, and reports {@code source} if not. */
+    static boolean isOn(TermFence fence, @Nullable DataSource source) {
+        Optional<String> whyOff = fence.whyOff();
+        whyOff.ifPresent(why -> report(source, why));
+        return whyOff.isEmpty();
+    }
+
+    /** {@code why} is a clause that can follow "because". */
+    static void report(@Nullable DataSource source, String why) {
+        if (NAMED.add(source == null ? Unfenced.class : source)) {
+            Scope.LOG.log(
+                    Level.WARNING,
+                    "The transactions of " + (source == null ? "a tied connection" : nameOf(source))
+                            + " are not fenced, because " + why
+                            + ". An earlier holder's transaction can commit late there, or block the next holder.");
+        }
+    }
+
+    private static String nameOf(DataSource source) {
+        return "the data source " + PoolSettings.typeOf(source)
+                + PoolSettings.urlOf(source)
+                        .map(url -> " for " + PublicUrl.of(url))
+                        .orElse("");
+    }
+}
