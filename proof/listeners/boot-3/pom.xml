@@ -226,6 +226,7 @@
         <configuration>
           <testExcludes>
             <testExclude>**/RetriedOrders.java</testExclude>
+            <testExclude>**/billing/*.java</testExclude>
             <testExclude>**/components/*Test.java</testExclude>
             <testExclude>**/guide/Components.java</testExclude>
             <testExclude>**/guide/FluxLoop.java</testExclude>

@@ -1,0 +1,8 @@
+package dev.highlander.billing;
+
+/** The ways in which the drill keeps two instances from billing at once. */
+enum Contender {
+    UNFENCED,
+    FENCED,
+    SHEDLOCK
+}
