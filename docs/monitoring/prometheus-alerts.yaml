@@ -111,6 +111,14 @@ groups:
         annotations:
           summary: "The poller or listener {{ $labels.key }} keeps failing or hangs on {{ $labels.instance }}."
           description: "That node keeps the key, and its log has the exception. If only that machine has the fault, 'highlander step-down {{ $labels.key }}' moves the work. If the work hangs, it is in a long transaction, or its connection is dead and you must restart that process."
+      - alert: HighlanderWorkBlocked
+        expr: highlander_trouble{code="WORK_BLOCKED"} == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "A transaction from before a takeover may block {{ $labels.key }} on {{ $labels.instance }}."
+          description: "'highlander status' and the log of that node name the database session. End it if it belongs to the earlier holder. A restart or a step-down does not help."
       # min() takes the node that knows the most. The second line is for nodes of 0.3.0, which do not judge their jobs.
       # A pause may cut a run short, so a job has a new hour after its resume.
       - alert: HighlanderJobNotSucceeded

@@ -83,7 +83,7 @@ class ArchitectureTest {
             PARALLEL);
 
     private static final String MACHINES = "dev\\.highlander\\.("
-            + "internal\\.singleton\\.(SingletonMachine|StopRules|ProgressWatch|HaltReprieve|LeaseDisturbances|report\\.FailureSeries)"
+            + "internal\\.singleton\\.(SingletonMachine|StopRules|ProgressWatch|HaltReprieve|LeaseDisturbances|report\\.(FailureSeries|TransactionSearch))"
             + "|internal\\.\\w+\\.((Location|Move|Placement|Request|Standstill)Machine|StandstillRecords|PauseCopy|RollCall|WindDown|LastHolder|NodeNames|Balance|Mobility|FailingKeys|Failures)"
             + "|internal\\.shared\\.Gossip" + "|internal\\.supervisor\\.OutageStop"
             + "|internal\\.reservation\\.(Reservation(Machine|Wait|Action|Status)?|TallyMachine|WaitTally|ReclaimMachine)"
@@ -413,6 +413,7 @@ class ArchitectureTest {
                 REQUEST + ".Trouble$Kind",
                 SHARED + ".MessageCodec",
                 SHARED + ".SharedRecord",
+                SHARED + ".SilentTransaction",
                 SHARED + ".Stamp",
                 LOCK + ".Messages",
                 "java.time.Instant",

@@ -2,18 +2,21 @@ package dev.highlander;
 
 import dev.highlander.internal.shared.LockScope;
 import dev.highlander.internal.shared.ReservationShelf;
+import dev.highlander.internal.shared.SilentTransaction;
 import dev.highlander.lock.Guarantee;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.testkit.FakeLocks;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 
 /** Gives {@link FakeLocks} a place for reservations, which a test can read, change and cut off. */
 final class ReservingLocks implements ReservationShelf {
@@ -22,6 +25,8 @@ final class ReservingLocks implements ReservationShelf {
     final AtomicInteger usesOfRecords = new AtomicInteger();
     volatile List<String> unmarked = List.of();
     volatile Map<String, String> busy = Map.of();
+    volatile Optional<String> jdbcUrl = Optional.empty();
+    volatile Supplier<List<SilentTransaction>> silent = List::of;
     volatile String refused = "";
     volatile Runnable beforeRequest = () -> {};
     volatile boolean isAway;
@@ -114,5 +119,15 @@ final class ReservingLocks implements ReservationShelf {
     @Override
     public Optional<LockScope> scope() {
         return scope;
+    }
+
+    @Override
+    public List<SilentTransaction> silentTransactions(Duration atLeast) {
+        return silent.get();
+    }
+
+    @Override
+    public Optional<String> jdbcUrl() {
+        return jdbcUrl;
     }
 }

@@ -257,6 +257,9 @@ class UnseenAlertsTest {
         a.reportStopOfWork(new Trouble(Trouble.Kind.WORK_KEEPS_FAILING, "it keeps failing."));
         timeline.then(ofMinutes(2), a.scrape()).fires("HighlanderWorkKeepsFailing WORK_KEEPS_FAILING");
         timeline.then(ofMinutes(1), running);
+        a.reportStopOfWork(new Trouble(Trouble.Kind.WORK_BLOCKED, "it is blocked."));
+        timeline.then(ofMinutes(2), a.scrape()).fires("HighlanderWorkBlocked WORK_BLOCKED");
+        timeline.then(ofMinutes(1), running);
         timeline.verify(directory);
     }
 

@@ -122,6 +122,11 @@ public final class ReservedHold implements Hold, Reserver, ReservationShelf.Sour
     }
 
     @Override
+    public boolean hasSeenEndOf(long token) {
+        return lock.hasSeenEndOf(token);
+    }
+
+    @Override
     public long startNotBefore() {
         return Math.max(lock.startNotBefore(), waitEnd);
     }

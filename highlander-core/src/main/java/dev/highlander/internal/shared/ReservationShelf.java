@@ -2,6 +2,7 @@ package dev.highlander.internal.shared;
 
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Locks;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -11,9 +12,10 @@ import java.util.Optional;
  * The part of a lock service that reservations need: their records, which are on the {@link KeyShelf}, and the nodes that would
  * ignore them. A node carries a <em>mark</em> in the lock service if it obeys reservations.
  *
- * <p>{@link #read}, {@link #replace}, {@link #unmarkedNodes} and {@link #busySessions} block for a bounded time, and throw
- * {@link dev.highlander.lock.LocksUnavailableException} with a remedy if the answer is unknown. Several threads may call them at once. They
- * work on a node without the records of jobs, create no table, and never cost a running child its key. All other methods return at once.
+ * <p>{@link #read}, {@link #replace}, {@link #unmarkedNodes}, {@link #busySessions} and {@link #silentTransactions} block for a bounded
+ * time, and throw {@link dev.highlander.lock.LocksUnavailableException} with a remedy if the answer is unknown. Several threads may call
+ * them at once. They work on a node without the records of jobs, create no table, and never cost a running child its key.
+ * All other methods return at once.
  */
 public interface ReservationShelf extends LockScope.Source {
     /**
@@ -66,6 +68,11 @@ public interface ReservationShelf extends LockScope.Source {
      */
     default Map<String, String> busySessions() {
         return Map.of();
+    }
+
+    /** Lists the transactions in the database of the locks that have been silent for {@code atLeast}. Empty unless that is Postgres. */
+    default List<SilentTransaction> silentTransactions(Duration atLeast) {
+        return List.of();
     }
 
     /** Says whether a run relies on a reservation. If so, the node reconnects without backing off, so that it sees an unmarked node in time. */

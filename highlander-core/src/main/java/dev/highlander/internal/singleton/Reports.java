@@ -13,6 +13,9 @@ public interface Reports extends StuckReport.Listener {
 
     void childStarts();
 
+    /** A term has begun, and the term before it is not known to have closed its connections. */
+    void tookOverAfterFailure();
+
     /** The listener for the children of the singleton's tree. */
     TreeListener tree();
 

@@ -80,6 +80,7 @@ public final class SingletonRunner implements Child, OwnedThreads.Marking, HintE
     private boolean expectsClose;
     private boolean shutsDown;
     private boolean hasOutrunItsGrace;
+    private boolean hasLostLatestTerm;
     private @Nullable PendingRelease pendingRelease;
     private long toldProgressOf = Long.MIN_VALUE;
 
@@ -357,6 +358,7 @@ public final class SingletonRunner implements Child, OwnedThreads.Marking, HintE
             startChild();
         } else if (action instanceof Action.StopChild stop) {
             if (stop.why() == StopReason.LOST || stop.why() == StopReason.CONFLICT) {
+                hasLostLatestTerm = true;
                 endTerm();
             }
             withChild(present -> present.stop(stop.why(), stop.killAt()));
@@ -456,8 +458,18 @@ public final class SingletonRunner implements Child, OwnedThreads.Marking, HintE
         node.executor().execute(next::begin);
         reports.childStarts();
         if (isNewTerm) {
-            view.reserving.termBegins(Objects.requireNonNull(view.hold));
+            termBegins(Objects.requireNonNull(view.hold));
         }
+    }
+
+    /** This node sees the end of its own lost term, but the server may never have learned that its connections were aborted. */
+    private void termBegins(Hold hold) {
+        view.reserving.termBegins(hold);
+        OptionalLong previous = hold.previousToken();
+        if (hasLostLatestTerm || previous.isEmpty() || !hold.hasSeenEndOf(previous.getAsLong())) {
+            reports.tookOverAfterFailure();
+        }
+        hasLostLatestTerm = false;
     }
 
     /** Rule G5: this singleton, and any singleton above it, inherit the outage grace of a child that is starting in the tree. */

@@ -7,6 +7,7 @@ import dev.highlander.internal.reservation.OutageGrace;
 import dev.highlander.internal.reservation.ReservationStatus;
 import dev.highlander.internal.reservation.ReservedHold;
 import dev.highlander.internal.reservation.UnreservedWarning;
+import dev.highlander.internal.shared.ReservationShelf;
 import dev.highlander.internal.supervisor.StuckChildren;
 import dev.highlander.lock.Hold;
 import dev.highlander.lock.Key;
@@ -130,6 +131,11 @@ public final class SingletonView {
     }
 
     // The reservation.
+
+    /** Empty without a hold, or if the lock service has no shelf. */
+    public Optional<ReservationShelf> shelf() {
+        return hold instanceof ReservationShelf.Source source ? Optional.of(source.reservations()) : Optional.empty();
+    }
 
     public ReservationStatus reservation() {
         return hold instanceof ReservedHold reserved ? reserved.status() : ReservationStatus.NONE;

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.highlander.Highlander;
 import dev.highlander.Singleton;
 import dev.highlander.WhenStuck;
+import dev.highlander.internal.shared.LockScope;
+import dev.highlander.internal.singleton.TermFence;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.JobStatus;
 import dev.highlander.job.RunRecord.Outcome;
@@ -100,6 +102,10 @@ class RollingDeploymentTest {
 
         assertThat(calendarTicks).isSorted().doesNotHaveDuplicates();
         assertThat(holder.jobRecords().absence().orElseThrow().toString()).contains("peer cluster", "Postgres");
+        assertThat(running.term().flatMap(TermFence::of).orElseThrow().whyOff().isEmpty())
+                .isEqualTo(quorum);
+        assertThat(((LockScope.Source) holder.jobRecords()).scope())
+                .contains(new LockScope("cluster " + cluster, holder.namespace()));
     }
 
     private static Instant awaitWaitingTick(Singleton leaving) {

@@ -29,6 +29,8 @@ public final class NodeLog {
     /** The thread that logs and calls listeners. */
     final Agenda events;
 
+    final TransactionWatch transactions;
+
     private final Locks locks;
     private final IntSupplier singletonCount;
     private final Set<String> graceWarnings;
@@ -41,6 +43,7 @@ public final class NodeLog {
             System.Logger log, Agenda events, Locks locks, IntSupplier singletonCount, Set<String> graceWarnings) {
         this.log = log;
         this.events = events;
+        this.transactions = new TransactionWatch(log, events, locks);
         this.locks = locks;
         this.singletonCount = singletonCount;
         this.graceWarnings = graceWarnings;

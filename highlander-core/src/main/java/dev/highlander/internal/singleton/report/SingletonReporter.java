@@ -102,7 +102,7 @@ public final class SingletonReporter implements Reports {
 
     /** Makes the description of this singleton's work. {@code labelProblem} says what is wrong with its pod label. */
     public WorkCondition newWorkCondition(Supplier<Optional<Problem>> labelProblem) {
-        return new WorkCondition(view, failures, tree, labelProblem);
+        return new WorkCondition(view, failures, tree, nodeLog.transactions, labelProblem);
     }
 
     /** Goes on with the reports of a wrapped singleton that its supervisor has restarted. */
@@ -179,6 +179,11 @@ public final class SingletonReporter implements Reports {
     @Override
     public void childStarts() {
         nodeLog.checkOutageGrace(spec, null);
+    }
+
+    @Override
+    public void tookOverAfterFailure() {
+        nodeLog.transactions.watchAfterTakeover(view);
     }
 
     /** Warns if the child opens {@code inner} as a singleton that needs more time to stop than the child has. */

@@ -42,6 +42,7 @@ public final class WorkCondition {
     final SingletonView view;
     private final RecentFailures ofChild;
     private final TreeWatch tree;
+    private final TransactionWatch transactions;
     private final Supplier<Optional<Problem>> labelProblem;
     private volatile Optional<Trouble> stopOfWork = Optional.empty();
 
@@ -49,10 +50,15 @@ public final class WorkCondition {
     private volatile long checkedAt = WorkProbe.NOW;
 
     WorkCondition(
-            SingletonView view, RecentFailures ofChild, TreeWatch tree, Supplier<Optional<Problem>> labelProblem) {
+            SingletonView view,
+            RecentFailures ofChild,
+            TreeWatch tree,
+            TransactionWatch transactions,
+            Supplier<Optional<Problem>> labelProblem) {
         this.view = view;
         this.ofChild = ofChild;
         this.tree = tree;
+        this.transactions = transactions;
         this.labelProblem = labelProblem;
     }
 
@@ -102,7 +108,7 @@ public final class WorkCondition {
                             + view.whyStuck().orElse("Restart that node."));
         }
         // This comes before the failures, because it names their cause if statements time out.
-        Optional<String> blockage = view.fence().flatMap(TermFence::whyBlocked);
+        Optional<String> blockage = view.fence().flatMap(TermFence::whyBlocked).or(() -> transactions.whyBlocked(view));
         if (blockage.isPresent()) {
             return troubleOf(Kind.WORK_BLOCKED, blockage.get());
         }

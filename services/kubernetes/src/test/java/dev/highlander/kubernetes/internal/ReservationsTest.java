@@ -6,6 +6,7 @@ import dev.highlander.Highlander;
 import dev.highlander.embedded.KubernetesProxy;
 import dev.highlander.embedded.KubernetesServer.Answer;
 import dev.highlander.embedded.KubernetesServer.Tenant;
+import dev.highlander.internal.shared.LockScope;
 import dev.highlander.internal.shared.ReservationShelf;
 import dev.highlander.job.Schedule;
 import dev.highlander.lock.Key;
@@ -61,5 +62,14 @@ final class ReservationsTest extends Scene {
         assertThat(shelf.covers(Key.of("backup"))).isTrue();
         assertThat(shelf.covers(Key.of("relay"))).isFalse();
         assertThat(shelf.covers(Key.parse("#1"))).isFalse();
+    }
+
+    @Test
+    void the_marks_of_the_fence_have_the_namespace_of_the_leases() {
+        Tenant tenant = server.newTenant();
+        ReservationShelf shelf =
+                ReservationShelf.of(connect("node", tenant.url()).locks()).orElseThrow();
+
+        assertThat(shelf.scope().map(LockScope::place)).contains("kubernetes " + tenant.namespace());
     }
 }

@@ -21,6 +21,14 @@ class MongoUrlTest {
     }
 
     @Test
+    void the_marks_of_the_fence_have_the_database_but_no_host() {
+        try (MongoStore store =
+                new MongoStore(url("mongodb://127.0.0.1:1/shop"), Fixture.TIMEOUT, Fixture.TIMEOUT, false)) {
+            assertThat(store.place()).isEqualTo("mongodb shop");
+        }
+    }
+
+    @Test
     void a_secret_is_found_in_the_log_in_and_in_options() {
         assertThat(url("mongodb://app:s3cret@a/shop").hasSecret).isTrue();
         assertThat(url("mongodb://a/shop?proxyHost=p&proxyUsername=u&proxyPassword=s3cret").hasSecret)

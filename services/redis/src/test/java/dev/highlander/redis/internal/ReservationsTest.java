@@ -10,6 +10,7 @@ import dev.highlander.Singleton;
 import dev.highlander.embedded.RedisServer;
 import dev.highlander.embedded.RedisWire;
 import dev.highlander.internal.health.NodeHealth;
+import dev.highlander.internal.shared.LockScope;
 import dev.highlander.internal.shared.ReservationShelf;
 import dev.highlander.job.Schedule;
 import dev.highlander.lock.Claim;
@@ -63,6 +64,13 @@ final class ReservationsTest {
 
     private static ReservationShelf shelf(Locks locks) {
         return ReservationShelf.of(locks).orElseThrow();
+    }
+
+    @Test
+    void the_marks_of_the_fence_have_the_database() throws Exception {
+        Locks locks = reached(fixture.server("appendonly yes").url());
+
+        assertThat(shelf(locks).scope().map(LockScope::place)).contains("redis 0");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.highlander.jdbc.internal.protocol;
 
+import dev.highlander.internal.shared.SilentTransaction;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Holder;
 import java.util.List;
@@ -58,6 +59,8 @@ public sealed interface Reply {
     record Unmarked(Map<NodeRow, String> names) implements Reply {}
 
     record BusySessions(Map<String, String> descriptions) implements Reply {}
+
+    record SilentTransactions(List<SilentTransaction> found) implements Reply {}
 
     /** A question about reservations has no answer now. Only the caller has a problem, so no other request is delayed. */
     record Unusable(Problem problem) implements Reply {}

@@ -118,4 +118,6 @@ public sealed interface Request {
     record ReadUnmarked(long number) implements AboutReservations {}
 
     record ReadBusySessions(long number) implements AboutReservations {}
+
+    record ReadSilentTransactions(long number, long silenceMillis) implements AboutReservations {}
 }

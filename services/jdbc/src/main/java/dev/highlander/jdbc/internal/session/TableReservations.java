@@ -2,6 +2,7 @@ package dev.highlander.jdbc.internal.session;
 
 import dev.highlander.internal.shared.LockScope;
 import dev.highlander.internal.shared.ReservationShelf;
+import dev.highlander.internal.shared.SilentTransaction;
 import dev.highlander.jdbc.internal.connection.Connector;
 import dev.highlander.jdbc.internal.protocol.Event;
 import dev.highlander.jdbc.internal.protocol.Reply;
@@ -54,6 +55,12 @@ record TableReservations(JdbcSession session, TableRules rules, Connector connec
     @Override
     public Map<String, String> busySessions() {
         return ((Reply.BusySessions) ask(Request.ReadBusySessions::new)).descriptions();
+    }
+
+    @Override
+    public List<SilentTransaction> silentTransactions(Duration atLeast) {
+        Reply reply = ask(number -> new Request.ReadSilentTransactions(number, atLeast.toMillis()));
+        return ((Reply.SilentTransactions) reply).found();
     }
 
     @Override

@@ -1,17 +1,19 @@
 package dev.highlander.jdbc.internal.sql;
 
 import dev.highlander.internal.shared.PostgresSessionQuery;
+import dev.highlander.internal.shared.SilentTransaction;
 import dev.highlander.jdbc.internal.protocol.Reply;
 import dev.highlander.jdbc.internal.sql.TableSql.Sql;
 import dev.highlander.lock.Condition.Problem;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Finds the sessions that may be executing a statement, on Postgres, MySQL and MariaDB. */
+/** Finds the sessions that may be executing a statement, on Postgres, MySQL and MariaDB, and silent transactions on Postgres. */
 record BusySessionFinder(Statements sqlExecutor) {
     /** Covers the whole server, because a session can write to any database, and a procedure changes the one that is shown. */
     private static final String SELECT_CLIENTS =
@@ -21,7 +23,6 @@ record BusySessionFinder(Statements sqlExecutor) {
 
     private record Client(String id, String user, boolean isBusy) {}
 
-    /** Throws only errors that concern the locks too, because an exception ends the connection. */
     Reply busySessions() throws SQLException {
         try {
             return switch (sqlExecutor.dialect()) {
@@ -32,12 +33,34 @@ record BusySessionFinder(Statements sqlExecutor) {
                 case SQL_SERVER, ORACLE, H2, HSQLDB, OTHER -> new Reply.BusySessions(Map.of());
             };
         } catch (SQLException e) {
-            if (Errors.meaningOf(e) == Errors.Meaning.UNREACHABLE) {
-                throw e;
-            }
-            return sessionsHiddenReply(
-                    Problems.text(e), "Let the user of the locks read the server's list of sessions.");
+            return refusalReply(e);
         }
+    }
+
+    Reply silentTransactions(long silenceMillis) throws SQLException {
+        if (sqlExecutor.dialect() != Dialect.POSTGRES) {
+            return new Reply.SilentTransactions(List.of());
+        }
+        try {
+            return new Reply.SilentTransactions(sqlExecutor.query(
+                    Sql.of(PostgresSessionQuery.SILENT_TRANSACTIONS, silenceMillis),
+                    row -> new SilentTransaction(
+                            row.getInt(1),
+                            row.getString(2),
+                            row.getString(3),
+                            Duration.ofMillis(row.getLong(4)),
+                            row.getBoolean(5))));
+        } catch (SQLException e) {
+            return refusalReply(e);
+        }
+    }
+
+    /** Throws only errors that concern the locks too, because an exception ends the connection. */
+    private static Reply refusalReply(SQLException e) throws SQLException {
+        if (Errors.meaningOf(e) == Errors.Meaning.UNREACHABLE) {
+            throw e;
+        }
+        return sessionsHiddenReply(Problems.text(e), "Let the user of the locks read the server's list of sessions.");
     }
 
     /**

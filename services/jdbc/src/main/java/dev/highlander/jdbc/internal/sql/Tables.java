@@ -187,6 +187,8 @@ public final class Tables {
             return unmarked();
         } else if (request instanceof Request.ReadBusySessions) {
             return new BusySessionFinder(statements).busySessions();
+        } else if (request instanceof Request.ReadSilentTransactions read) {
+            return new BusySessionFinder(statements).silentTransactions(read.silenceMillis());
         } else if (request instanceof Request.Load) {
             return load();
         } else if (request instanceof Request.CountJobs) {

@@ -3,6 +3,7 @@ package dev.highlander.postgres.internal.job;
 import dev.highlander.internal.shared.LockScope;
 import dev.highlander.internal.shared.PostgresSessionQuery;
 import dev.highlander.internal.shared.ReservationShelf;
+import dev.highlander.internal.shared.SilentTransaction;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.Key;
@@ -15,6 +16,7 @@ import dev.highlander.postgres.internal.session.ReservationMark;
 import dev.highlander.postgres.internal.session.ReservationTables;
 import dev.highlander.postgres.internal.session.SessionSettings;
 import dev.highlander.spi.NoteBoard;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -158,6 +160,20 @@ public final class PostgresReservations implements ReservationShelf {
                 List.of(),
                 row -> Map.entry(row.getString(1), row.getString(2))));
         return rows.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+    }
+
+    @Override
+    public List<SilentTransaction> silentTransactions(Duration atLeast) {
+        return session.await((mark, on) -> Query.all(
+                on,
+                PostgresSessionQuery.SILENT_TRANSACTIONS,
+                List.of(atLeast.toMillis()),
+                row -> new SilentTransaction(
+                        row.getInt(1),
+                        row.getString(2),
+                        row.getString(3),
+                        Duration.ofMillis(row.getLong(4)),
+                        row.getBoolean(5))));
     }
 
     @Override
