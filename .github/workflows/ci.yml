@@ -15,7 +15,7 @@ concurrency:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 90
     # .ci/install uses Debian's packages. Some tests need root, network namespaces, and an init that reaps orphans.
     container:
       image: debian:12

@@ -4,7 +4,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 
 /** With portable nodes on a Derby in memory. */
-@Tag("thorough")
+@Tag("drills")
 final class DerbyContractTest extends JdbcContract {
     private static final String URL = "jdbc:derby:memory:contract;create=true";
 

@@ -3,7 +3,7 @@ package dev.highlander.jdbc;
 import org.junit.jupiter.api.Tag;
 
 /** On an HSQLDB in memory. */
-@Tag("thorough")
+@Tag("drills")
 final class HsqldbContractTest extends JdbcContract {
     @Override
     String url() {

@@ -3,7 +3,9 @@ package dev.highlander.store;
 import dev.highlander.store.memory.MemoryStore;
 import dev.highlander.store.memory.PolledStore;
 import dev.highlander.store.spi.Store;
+import org.junit.jupiter.api.Tag;
 
+@Tag("drills")
 class PolledMemoryContractTest extends MemoryContractTest {
     @Override
     Store connect(MemoryStore shared) {

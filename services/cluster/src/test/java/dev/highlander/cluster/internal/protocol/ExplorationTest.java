@@ -21,8 +21,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("thorough")
 class ExplorationTest {
     private static final String OTHER = System.getProperty("explore");
-    /** {@code -Pdrills} explores the larger bounds. */
-    private static final boolean LONG = "long".equals(System.getProperty("highlander.drills"));
 
     private static Exploration.Outcome explore(Config config) {
         Exploration.Outcome outcome = Exploration.of(config, Rules.REAL);
@@ -42,16 +40,18 @@ class ExplorationTest {
     }
 
     @Test
+    @Tag("drills")
     void another_view_and_a_fault() {
         assumeTrue(OTHER == null, "another exploration is asked for");
-        assertAllHappens(explore(config(LONG ? "3,0,2,6,1,1,0,6" : "3,0,2,5,1,1,0,6")), Move.CHILD_ENDS, Move.LEAVES);
+        assertAllHappens(explore(config("3,0,2,6,1,1,0,6")), Move.CHILD_ENDS, Move.LEAVES);
     }
 
     @Test
+    @Tag("drills")
     void two_more_views() {
         assumeTrue(OTHER == null, "another exploration is asked for");
         assertAllHappens(
-                explore(config(LONG ? "3,0,2,5,2,0,0,6" : "2,0,2,5,2,0,1,6")),
+                explore(config("3,0,2,5,2,0,0,6")),
                 Move.CHILD_ENDS,
                 Move.FREEZES,
                 Move.THAWS,
@@ -68,9 +68,10 @@ class ExplorationTest {
     }
 
     @Test
+    @Tag("drills")
     void the_same_with_one_that_comes() {
         assumeTrue(OTHER == null, "another exploration is asked for");
-        assertAllHappens(explore(config(LONG ? "2,1,2,5,1,1,1,6" : "2,1,2,4,1,1,1,6")), Move.LEAVES);
+        assertAllHappens(explore(config("2,1,2,5,1,1,1,6")), Move.LEAVES);
     }
 
     /** Without this test, the exploration might see nothing. {@link SimMutantsTest} covers the other mutants. */
@@ -110,6 +111,7 @@ class ExplorationTest {
     }
 
     @Test
+    @Tag("drills")
     void one_that_says_goodbye() {
         assumeTrue(OTHER == null, "another exploration is asked for");
         assertAllHappens(

@@ -26,8 +26,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 final class ExplorationTest {
     private static final String OTHER = System.getProperty("explore");
-    /** {@code -Pdrills} explores all pairs of faults. */
-    private static final boolean LONG = "long".equals(System.getProperty("highlander.drills"));
 
     private static Exploration explore(Config config) {
         Exploration outcome = Exploration.of(config, TableRules::new, new Mistakes());
@@ -67,7 +65,7 @@ final class ExplorationTest {
 
     @ParameterizedTest
     @EnumSource(names = "SOMEBODY_MUST_RUN", mode = EnumSource.Mode.EXCLUDE)
-    @Tag("thorough")
+    @Tag("drills")
     void a_fault_of_every_kind(Way way) {
         assumeTrue(OTHER == null, "another exploration is asked for");
         Exploration outcome = explore(world(1, Move.FAULTS, way));
@@ -82,7 +80,7 @@ final class ExplorationTest {
     /** The faults that lead to two copies if a rule is missing. */
     @ParameterizedTest
     @MethodSource
-    @Tag("thorough")
+    @Tag("drills")
     void two_faults(Config config) {
         assumeTrue(OTHER == null, "another exploration is asked for");
         explore(config);
@@ -93,8 +91,7 @@ final class ExplorationTest {
                 .map(ExploreMutantsTest::worldOf)
                 .filter(config -> config.faults() == 2 && !config.ways().contains(Way.NAMES_COME_BACK))
                 .filter(config -> !config.ways().contains(Way.NODES_LISTEN)) // it has too many states
-                .distinct()
-                .filter(config -> LONG || config.kinds().contains(Move.CLOSES));
+                .distinct();
     }
 
     @Test

@@ -32,9 +32,15 @@ final class ExplorationTest {
     private static final List<Strike> KILL_AFTER_A_WITHDRAWAL =
             List.of(new Strike(Move.WITHDRAWS_ITS_TASK, 0, 0), new Strike(Move.IS_KILLED, 0, 1));
 
+    @Test
+    @Tag("thorough")
+    void a_node_that_is_cut_off() {
+        one_fault(IS_CUT_OFF);
+    }
+
     @ParameterizedTest
     @MethodSource("dev.highlander.store.internal.protocol.ExploreWorld$Move#faults")
-    @Tag("thorough")
+    @Tag("drills")
     void one_fault(Move kind) {
         assertHolds(List.of(new Strike(kind, 0, 1)), false);
     }
