@@ -21,13 +21,17 @@ import org.apache.commons.dbcp2.BasicDataSource;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.PGConnection;
 import org.postgresql.ds.PGSimpleDataSource;
 import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.jdbc.DataSourceBuilder;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Primary;
 import org.springframework.integration.dsl.IntegrationFlow;
 import org.springframework.integration.dsl.Pollers;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -66,6 +70,13 @@ class PoolsInSilenceTest {
         return combinations(false);
     }
 
+    /** Without that remedy, the hook would keep the borrow on its thread, where nothing ends it. */
+    @ParameterizedTest
+    @ValueSource(classes = {Loop.class, Poller.class})
+    void so_it_does_on_a_bean_with_a_hook_if_the_application_calls_it_a_pool(Class<?> kind) {
+        assertWorkEnds(org.apache.tomcat.jdbc.pool.DataSource.class, kind, Moment.BETWEEN_STATEMENTS, HookedPool.class);
+    }
+
     private static List<DynamicTest> combinations(boolean ofPairs) {
         List<DynamicTest> tests = new ArrayList<>();
         for (Class<?> pool : POOLS) {
@@ -81,11 +92,12 @@ class PoolsInSilenceTest {
         return tests;
     }
 
-    private static void assertWorkEnds(Class<?> pool, Class<?> kind, Moment moment) {
+    private static void assertWorkEnds(Class<?> pool, Class<?> kind, Moment moment, Class<?>... furtherBeans) {
         Instance instance = new Instance();
         try (SilentDatabase database = new SilentDatabase();
                 var context = new SpringApplicationBuilder(
                                 ListenerContract.Application.class, Pool.class, Work.class, kind)
+                        .sources(furtherBeans)
                         .properties(database.properties(
                                 "pool=" + pool.getName(), "moment=" + moment, "spring.main.banner-mode=off"))
                         .initializers(starting -> {
@@ -129,6 +141,21 @@ class PoolsInSilenceTest {
             }
             // A final class can't have a proxy, so the starter advises this form.
             return pool instanceof ComboPooledDataSource ? TermDataSource.of(pool) : pool;
+        }
+    }
+
+    static class HookedPool {
+        @Bean
+        @Primary
+        DataSource sameForAllThreads(@Qualifier("dataSource") DataSource proxied) {
+            ((org.apache.tomcat.jdbc.pool.DataSource) proxied).setValidator((connection, action) -> {
+                try {
+                    return connection.isValid(0);
+                } catch (SQLException e) {
+                    return false;
+                }
+            });
+            return TermDataSource.ofPool(proxied);
         }
     }
 

@@ -21,6 +21,7 @@ import dev.highlander.lock.Lease;
 import dev.highlander.lock.Loss;
 import dev.highlander.testkit.FakeLocks;
 import dev.highlander.time.Time;
+import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -40,6 +41,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.logging.Handler;
@@ -78,7 +80,8 @@ class FrozenServerTest {
     private final FakeLocks locks = FakeLocks.withLease(Time.system(), Lease.of(Duration.ofSeconds(30)));
 
     private final Highlander highlander = Highlander.with(locks).whenStuck(WhenStuck.REPORT);
-    private final CompletableFuture<Boolean> frozen = new CompletableFuture<>();
+    private volatile CompletableFuture<Boolean> frozen;
+    private volatile CompletableFuture<Integer> thawed;
     private final List<Waiter> waiters = new ArrayList<>();
     private final Queue<String> logged = new ConcurrentLinkedQueue<>();
     private final Logger log = Logger.getLogger("dev.highlander.postgres");
@@ -106,8 +109,23 @@ class FrozenServerTest {
         IDLE
     }
 
+    /** The statements that the abort alone would not end. They take the place of the plain one. */
+    private enum Trap {
+        LONG_TEXT,
+        LARGE_ARRAY,
+        LARGE_BATCH,
+        STALLED_STREAM,
+        QUERY_TIMEOUT,
+        OWN_CANCEL,
+        OWN_CLOSE
+    }
+
     private interface Source {
         DataSource open() throws SQLException;
+    }
+
+    FrozenServerTest() {
+        log.addHandler(handler);
     }
 
     @AfterEach
@@ -136,11 +154,36 @@ class FrozenServerTest {
     }
 
     @Test
+    void postgres_below_code_that_stays_on_its_thread() throws Exception {
+        try (PostgresServer server = PostgresServer.start(18)) {
+            LogIn logIn = logIn(server, "disable");
+            add(
+                    "wrapper",
+                    () -> {
+                        HikariDataSource pool = (HikariDataSource) Pool.HIKARI.open(logIn, Map.of());
+                        pool.setDataSource(WrappingSource.of(server.url(), true));
+                        return pool;
+                    },
+                    TermDataSource::of);
+            Source hooked = () -> {
+                var pool = (org.apache.tomcat.jdbc.pool.DataSource) Pool.TOMCAT.open(logIn, Map.of());
+                pool.setValidator((connection, action) -> true);
+                return pool;
+            };
+            add("hook", hooked, TermDataSource::of, Place.TAKING);
+            add("hook-detached", hooked, TermDataSource::ofPool);
+            freeze(server.pid(), logIn);
+        }
+    }
+
+    @Test
     void postgres_over_tls(@TempDir Path directory) throws Exception {
         try (PostgresServer server = PostgresServer.start(18)) {
             ServerCertificate certificate = ServerCertificate.of(directory, "ip:127.0.0.1");
             server.certificate(certificate.certificate(), certificate.key());
             underHikari(server.pid(), logIn(server, "require"), Place.TAKING, Place.SENDING);
+            addTraps(logIn(server, "require"), EnumSet.allOf(Trap.class));
+            freeze(server.pid(), logIn(server, "require"));
         }
     }
 
@@ -156,6 +199,12 @@ class FrozenServerTest {
                     "select sleep(3600)",
                     "select count(*) from information_schema.processlist where info like 'select sleep%'");
             underHikari(server.pid(), logIn, make == Make.MARIADB ? WAITS : new Place[] {Place.TAKING});
+            if (make == Make.MYSQL) {
+                LogIn overTls = new LogIn(logIn.url.replace("DISABLED", "REQUIRED"), "root", "");
+                add("HIKARI-TLS", () -> Pool.HIKARI.open(overTls, Map.of()), TermDataSource::of);
+                addTraps(overTls, EnumSet.of(Trap.LONG_TEXT, Trap.QUERY_TIMEOUT, Trap.OWN_CANCEL));
+                freeze(server.pid(), overTls);
+            }
         }
     }
 
@@ -228,6 +277,16 @@ class FrozenServerTest {
         }
     }
 
+    private void addTraps(LogIn logIn, Set<Trap> traps) throws SQLException {
+        for (Trap trap : traps) {
+            DataSource pool =
+                    Pool.HIKARI.open(logIn, Map.of("cancelSignalTimeout", "600", "sslResponseTimeout", "600000"));
+            Waiter waiter = new Waiter(Key.of(trap.name()), pool, TermDataSource.of(pool), Place.STATEMENT, false);
+            waiter.trap = trap;
+            waiters.add(waiter);
+        }
+    }
+
     /** The server is awake here, and has to end the statement. The pool must not hand out the aborted connection. */
     private void assertCancels(LogIn logIn, String statement, String count) throws Exception {
         Key key = Key.of("cancelled");
@@ -263,9 +322,10 @@ class FrozenServerTest {
 
     private void freeze(long pid, LogIn logIn) throws Exception {
         try (Connection admin = DriverManager.getConnection(logIn.url, logIn.user, logIn.password)) {
-            admin.createStatement().execute("create table work (id int)");
+            admin.createStatement().execute("create table if not exists work (id int)");
         }
-        log.addHandler(handler);
+        frozen = new CompletableFuture<>();
+        thawed = new CompletableFuture<>();
         waiters.forEach(Waiter::start);
         for (Waiter each : waiters) {
             each.ready.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
@@ -279,6 +339,7 @@ class FrozenServerTest {
                 Map<Thread, StackTraceElement[]> stacks = Thread.getAllStackTraces();
                 assertThat(waiters).allMatch(each -> each.waits(stacks));
             });
+            waiters.forEach(Waiter::awaitCancel);
 
             waiters.forEach(each -> locks.lose(each.key, Loss.DISCONNECTED));
 
@@ -288,17 +349,27 @@ class FrozenServerTest {
                     .containsExactlyElementsOf(
                             waiters.stream().filter(each -> each.isLimit).toList());
         } finally {
+            thawed.complete(0);
             signal("CONT", Stream.concat(Stream.of(server), server.descendants()));
         }
         for (Waiter each : waiters) {
             each.assertRecovers();
         }
+        waiters.clear();
     }
 
     private static void signal(String name, Stream<ProcessHandle> processes) throws Exception {
         List<String> words = new ArrayList<>(List.of("env", "LC_ALL=C", "kill", "-" + name));
         processes.forEach(each -> words.add(Long.toString(each.pid())));
         new ProcessBuilder(words).start().waitFor(); // a process of the list may have ended
+    }
+
+    @SuppressWarnings("InputStreamSlowMultibyteRead") // it is meant to be slow
+    private final class StalledStream extends InputStream {
+        @Override
+        public int read() {
+            return thawed.join();
+        }
     }
 
     /** A task with a pool of its own, which goes to its place when the server is frozen. */
@@ -311,6 +382,8 @@ class FrozenServerTest {
         final CompletableFuture<String> ready = new CompletableFuture<>();
         final CompletableFuture<Boolean> ended = new CompletableFuture<>();
         Singleton singleton;
+        Trap trap;
+        volatile Statement running;
 
         Waiter(Key key, DataSource pool, DataSource database, Place place, boolean isLimit) {
             this.key = key;
@@ -362,7 +435,7 @@ class FrozenServerTest {
                 large.setBytes(1, place == Place.SENDING ? MUCH : new byte[0]);
                 awaitFreeze();
                 switch (place) {
-                    case STATEMENT -> statement.execute("select 2");
+                    case STATEMENT -> execute(connection, trap == null ? statement : connection.createStatement());
                     case SENDING -> large.execute();
                     case FETCHING -> {
                         while (rows.next()) {
@@ -375,6 +448,52 @@ class FrozenServerTest {
             }
         }
 
+        private void execute(Connection connection, Statement plain) throws SQLException {
+            running = plain;
+            if (trap == Trap.LARGE_ARRAY || trap == Trap.LARGE_BATCH || trap == Trap.STALLED_STREAM) {
+                executeWithParameter(connection);
+                return;
+            }
+            if (trap == Trap.QUERY_TIMEOUT) {
+                plain.setQueryTimeout(1);
+            }
+            plain.execute(trap == Trap.LONG_TEXT ? "select length('" + "x".repeat(MUCH.length) + "')" : "select 2");
+        }
+
+        private void executeWithParameter(Connection connection) throws SQLException {
+            PreparedStatement statement = connection.prepareStatement("delete from work where ? is null");
+            switch (trap) {
+                case LARGE_ARRAY -> statement.setArray(1, connection.createArrayOf("bytea", new byte[][] {MUCH}));
+                case LARGE_BATCH -> statement.setBytes(1, new byte[60_000]);
+                default -> statement.setBinaryStream(1, new StalledStream(), 10);
+            }
+            for (int i = trap == Trap.LARGE_BATCH ? 200 : 1; i > 0; i--) {
+                statement.addBatch();
+            }
+            statement.executeBatch();
+        }
+
+        /** Returns when the cancel of the application, or that of the driver's timer, waits for the server too. */
+        void awaitCancel() {
+            String thread;
+            if (trap == Trap.OWN_CANCEL || trap == Trap.OWN_CLOSE) {
+                thread = "cancels " + key;
+                AutoCloseable cancel = trap == Trap.OWN_CLOSE ? running : running::cancel;
+                FutureTask<Boolean> task = new FutureTask<>(() -> {
+                    cancel.close();
+                    return true;
+                });
+                new Thread(task, thread).start();
+            } else if (trap == Trap.QUERY_TIMEOUT) {
+                thread = "PostgreSQL-JDBC-SharedTimer.*|Thread-.*";
+            } else {
+                return;
+            }
+            await().atMost(TIMEOUT).until(() -> Thread.getAllStackTraces().entrySet().stream()
+                    .filter(each -> each.getKey().getName().matches(thread))
+                    .anyMatch(each -> Arrays.toString(each.getValue()).matches(".*NioSocketImpl.*[cC]ancel.*")));
+        }
+
         /** A detached call runs under the name of its caller. */
         boolean waits(Map<Thread, StackTraceElement[]> stacks) {
             return stacks.entrySet().stream()
@@ -382,6 +501,7 @@ class FrozenServerTest {
                     .map(each -> Arrays.toString(each.getValue()))
                     .anyMatch(stack -> stack.contains("NioSocketImpl")
                             || (place == Place.TAKING && stack.contains("getConnection"))
+                            || stack.contains("StalledStream")
                             || stack.contains("awaitInterrupt"));
         }
 

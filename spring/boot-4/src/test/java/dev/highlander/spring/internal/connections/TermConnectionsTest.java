@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.highlander.Highlander;
 import dev.highlander.jdbc.datasource.TermDataSource;
+import dev.highlander.job.Schedule;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Loss;
 import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.spring.Fakes;
+import dev.highlander.spring.Log;
 import dev.highlander.testkit.FakeLocks;
 import dev.highlander.time.Time;
 import java.lang.reflect.Proxy;
@@ -41,6 +44,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.jdbc.datasource.AbstractDataSource;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
@@ -176,11 +180,33 @@ class TermConnectionsTest {
     }
 
     @Test
+    void a_wrapper_below_the_pool_gets_one_warning() {
+        try (Log log = Log.of("dev.highlander.postgres")) {
+            application().run(context -> {
+                HikariDataSource pool = context.getBean(HikariDataSource.class);
+                pool.setDataSource(new SingleConnectionDataSource("jdbc:h2:mem:wrapped", true));
+                CompletableFuture<Boolean> done = new CompletableFuture<>();
+                context.getBean(Highlander.class).schedule("wrapped", Schedule.oncePerTerm(), run -> {
+                    pool.getConnection().close();
+                    pool.getConnection().close();
+                    done.complete(true);
+                });
+                done.get(2, TimeUnit.MINUTES);
+
+                assertThat(log.all())
+                        .filteredOn(line -> line.contains(SingleConnectionDataSource.class.getName()))
+                        .singleElement()
+                        .asString()
+                        .contains("ofPool", "socketTimeout");
+            });
+        }
+    }
+
+    @Test
     void a_property_leaves_all_data_sources_alone() {
-        application()
-                .withPropertyValues("highlander.abort-connections=false")
-                .run(context -> assertThat(AopUtils.isAopProxy(context.getBean(DataSource.class)))
-                        .isFalse());
+        application().withPropertyValues("highlander.abort-connections=false").run(context -> assertThat(
+                        AopUtils.isAopProxy(context.getBean(DataSource.class)))
+                .isFalse());
     }
 
     private static Object next(BlockingQueue<Object> seen) throws InterruptedException {

@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("thorough")
 @SuppressWarnings("deprecation") // the released class, and through it the one that replaces it
-final class TermDataSourceTest {
+final class DeprecatedTermDataSourceTest {
     private static final Key KEY = Key.of("relay");
 
     private final Nodes nodes = new Nodes();
@@ -60,15 +60,13 @@ final class TermDataSourceTest {
     /** Its child waits for the server's answer. */
     private void awaitWait(String node) throws InterruptedException {
         assertThat(next()).isInstanceOf(Term.class);
-        await("a statement that runs")
-                .atMost(Nodes.TIMEOUT)
-                .until(() -> running(node).equals("1"));
+        await("a statement that runs").atMost(Nodes.TIMEOUT).until(() -> running(node)
+                .equals("1"));
     }
 
     private void awaitCancel(String node) {
-        await("the end of the statement")
-                .atMost(Nodes.TIMEOUT)
-                .until(() -> running(node).equals("0"));
+        await("the end of the statement").atMost(Nodes.TIMEOUT).until(() -> running(node)
+                .equals("0"));
     }
 
     private String running(String node) throws SQLException {

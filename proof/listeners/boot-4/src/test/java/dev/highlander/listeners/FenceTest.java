@@ -1,0 +1,479 @@
+package dev.highlander.listeners;
+
+import static dev.highlander.listeners.ListenerContract.soon;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.mchange.v2.c3p0.ComboPooledDataSource;
+import com.zaxxer.hikari.HikariDataSource;
+import dev.highlander.Highlander;
+import dev.highlander.Term;
+import dev.highlander.WhenStuck;
+import dev.highlander.embedded.PgBouncer;
+import dev.highlander.embedded.PostgresServer;
+import dev.highlander.internal.singleton.TermFence;
+import dev.highlander.internal.singleton.ThreadTerms;
+import dev.highlander.jdbc.datasource.TermDataSource;
+import dev.highlander.jdbc.internal.connection.Abort;
+import dev.highlander.jdbc.internal.loan.HandlerScope;
+import dev.highlander.lock.Lease;
+import dev.highlander.lock.Locks;
+import dev.highlander.lock.Subscription;
+import dev.highlander.spring.ClusterSingleton;
+import dev.highlander.testkit.FakeLocks;
+import dev.highlander.time.Time;
+import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Savepoint;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import javax.sql.DataSource;
+import org.apache.commons.dbcp2.BasicDataSource;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.postgresql.PGConnection;
+import org.postgresql.PGStatement;
+import org.postgresql.ds.PGSimpleDataSource;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.jdbc.DataSourceBuilder;
+import org.springframework.context.annotation.Bean;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
+import org.springframework.integration.dsl.IntegrationFlow;
+import org.springframework.integration.dsl.Pollers;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+
+/** Each node has fake locks of its own, so an earlier term can keep its transaction open, as after the death of its machine. */
+@Tag("thorough")
+class FenceTest {
+    private static final String BILL = "update orders set bills = bills + 1";
+    private static final String MARKS =
+            "select count(*) from pg_locks where locktype = 'advisory' and pid = pg_backend_pid()";
+
+    private final PostgresServer server = PostgresServer.shared(18);
+    private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+    private final String url = newDatabase();
+    private final JdbcTemplate judge = new JdbcTemplate(new DriverManagerDataSource(url));
+    private final Holder old = new Holder("shop", "billing");
+    private final Holder next = new Holder("shop", "billing");
+
+    private final class Holder implements HandlerScope.Owner {
+        final FakeLocks locks = FakeLocks.withLease(Time.system(), Lease.of(Duration.ofHours(1)))
+                .automatic();
+        final Term term;
+        volatile boolean hasKeptMessage;
+
+        Holder(String namespace, String key) {
+            CompletableFuture<Term> given = new CompletableFuture<>();
+            Highlander node =
+                    Highlander.with(FenceableLocks.of(locks, namespace)).whenStuck(WhenStuck.REPORT);
+            opened.push(locks);
+            opened.push(node.run(key, own -> {
+                given.complete(own);
+                new CountDownLatch(1).await();
+            }));
+            term = given.orTimeout(2, TimeUnit.MINUTES).join();
+        }
+
+        <T> T asLoop(Callable<T> work) throws Exception {
+            Subscription lent = ThreadTerms.lend(term);
+            try (lent) {
+                return work.call();
+            }
+        }
+
+        /** Nothing but the fence ends the calls of this handler, as in a process that has just woken. */
+        <T> T asHandler(Callable<T> work) throws Exception {
+            HandlerScope scope = HandlerScope.bind(term, this);
+            try {
+                return work.call();
+            } finally {
+                scope.close();
+            }
+        }
+
+        Connection begin(DataSource source, String... statements) throws Exception {
+            return asLoop(() -> transaction(source, statements));
+        }
+
+        void endTrust() {
+            locks.holds().get(0).deadBy(0);
+        }
+
+        TermFence fence() {
+            return TermFence.of(term).orElseThrow();
+        }
+
+        @Override
+        public boolean refusesConnections() {
+            return false;
+        }
+
+        @Override
+        public boolean allowsFence() {
+            return true;
+        }
+
+        @Override
+        public void keepCurrentMessage() {
+            hasKeptMessage = true;
+        }
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        for (AutoCloseable each : opened) {
+            each.close();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            classes = {
+                HikariDataSource.class,
+                org.apache.tomcat.jdbc.pool.DataSource.class,
+                BasicDataSource.class,
+                ComboPooledDataSource.class,
+                PGSimpleDataSource.class
+            })
+    void an_earlier_transaction_neither_blocks_the_successor_nor_commits(Class<? extends DataSource> type)
+            throws Exception {
+        DataSource pool = DataSourceBuilder.create().type(type).url(url).build();
+        if (pool instanceof org.apache.tomcat.jdbc.pool.DataSource tomcat) {
+            tomcat.setInitialSize(0);
+            opened.push(() -> tomcat.close(true));
+        } else if (pool instanceof AutoCloseable closeable) {
+            opened.push(closeable);
+        }
+        assertFences(TermDataSource.fenced(pool));
+    }
+
+    @Test
+    void it_holds_through_other_term_data_sources() throws Exception {
+        assertFences(TermDataSource.ofPool(new DelegatingDataSource(fenced(url))));
+    }
+
+    @Test
+    void it_holds_through_pgbouncer_in_transaction_mode(@TempDir Path folder) throws Exception {
+        assumeTrue(PgBouncer.isInstalled(), PgBouncer.missing());
+        PgBouncer pooler = PgBouncer.start(server, "transaction", folder, Map.of());
+        opened.push(pooler);
+        DataSource pool = fenced(url.replace(":" + server.port(), ":" + pooler.port()) + "&prepareThreshold=0");
+
+        assertFences(pool);
+        assertKeepsTransactionSettings(pool);
+    }
+
+    @Test
+    void the_switch_fences_a_handler_on_a_bean() throws Exception {
+        Connection left = old.begin(fenced(url), BILL);
+        Locks locks = FenceableLocks.of(
+                FakeLocks.withLease(Time.system(), Lease.of(Duration.ofHours(1)))
+                        .automatic(),
+                "shop");
+
+        opened.push(new SpringApplicationBuilder(
+                        ListenerContract.Application.class, SilentDatabase.Beans.class, Invoices.class)
+                .properties(
+                        "database=" + url,
+                        "highlander.fence-transactions=true",
+                        "highlander.when-stuck=halt",
+                        "spring.main.banner-mode=off")
+                .initializers(context -> context.getBeanFactory().registerSingleton("locks", locks))
+                .run());
+
+        soon().until(() -> bills() == 1);
+        assertThat(left.isValid(60)).isFalse();
+    }
+
+    static class Invoices {
+        @Bean
+        @ClusterSingleton("billing")
+        IntegrationFlow billing(DataSource pool) {
+            return IntegrationFlow.fromSupplier(
+                            () -> "order", source -> source.poller(Pollers.fixedDelay(Duration.ofHours(1))))
+                    .handle(order -> new JdbcTemplate(pool).update(BILL))
+                    .get();
+        }
+    }
+
+    private void assertFences(DataSource pool) throws Exception {
+        Connection left = old.begin(pool, BILL);
+
+        next.begin(pool, BILL).commit();
+
+        assertThatThrownBy(left::commit).isInstanceOf(SQLException.class);
+        assertThat(bills()).isOne();
+    }
+
+    @Test
+    void each_database_behind_a_router_is_cleared() throws Exception {
+        String otherUrl = newDatabase();
+        List<Connection> left = List.of(old.begin(fenced(url), BILL), old.begin(fenced(otherUrl), BILL));
+        DelegatingDataSource router = new DelegatingDataSource();
+        DataSource routed = TermDataSource.fenced(router);
+
+        for (String each : List.of(url, otherUrl)) {
+            router.setTargetDataSource(pool(each));
+            next.begin(routed, "lock orders", BILL).commit();
+        }
+
+        assertThat(left).allSatisfy(each -> assertThat(each.isValid(60)).isFalse());
+    }
+
+    @Test
+    void innocent_sessions_go_on() throws Exception {
+        Connection returned = old.begin(fenced(url), BILL);
+        returned.commit();
+        Connection reused = returned.unwrap(Connection.class);
+        ask(reused, "select 1");
+        List<Connection> innocent = List.of(
+                reused,
+                transaction(fenced(url), "select 1"),
+                next.begin(fenced(url), "select 1"),
+                new Holder("staging", "billing").begin(fenced(url), "select 1"),
+                new Holder("shop", "mail").begin(fenced(url), "select 1"));
+
+        next.begin(fenced(url), BILL).commit();
+
+        assertThat(innocent).allSatisfy(each -> assertThat(each.isValid(60)).isTrue());
+    }
+
+    @Test
+    void a_replica_is_not_cleared() throws Exception {
+        PostgresServer replica =
+                PostgresServer.builder().major(18).standbyOf(server).start();
+        opened.push(replica);
+        Connection left = old.begin(fenced(replica.url()), "select 1");
+
+        next.begin(fenced(replica.url()), "select 1").commit();
+
+        assertThat(left.isValid(60)).isTrue();
+    }
+
+    @Test
+    void a_woken_term_ends_no_transaction_of_its_successor() throws Exception {
+        old.endTrust();
+        Connection working = next.begin(fenced(url), BILL);
+
+        assertThatThrownBy(() -> old.asHandler(() -> transaction(fenced(url), "select 1")))
+                .hasFieldOrPropertyWithValue("SQLState", "08003");
+
+        working.commit();
+        assertThat(bills()).isOne();
+        assertThat(old.hasKeptMessage).isTrue();
+    }
+
+    @Test
+    void a_transaction_is_refused_if_the_trust_ends_while_it_is_marked() throws Exception {
+        Connection delay = transaction(
+                pool(url), "select pg_advisory_xact_lock(" + old.fence().keyMark() + ")");
+        DataSource pool = fenced(url);
+        Future<Connection> late = inBackground(() -> old.asHandler(() -> transaction(pool, BILL)));
+        String waiting =
+                "select count(*) > 0 from pg_stat_activity where datname = current_database() and wait_event = 'advisory'";
+        soon().until(() -> judge.queryForObject(waiting, Boolean.class));
+
+        old.endTrust();
+        delay.commit();
+
+        assertThatThrownBy(() -> late.get(2, TimeUnit.MINUTES))
+                .cause()
+                .hasFieldOrPropertyWithValue("SQLState", "08003");
+        assertThat(old.hasKeptMessage).isTrue();
+    }
+
+    @Test
+    void a_woken_handler_commits_nothing_even_if_it_wrote_by_copy() throws Exception {
+        old.asHandler(() -> {
+            Connection connection = transaction(fenced(url));
+            connection
+                    .unwrap(PGConnection.class)
+                    .getCopyAPI()
+                    .copyIn("copy orders from stdin", new StringReader("1\n"));
+            old.endTrust();
+            assertThatThrownBy(connection::commit).hasFieldOrPropertyWithValue("SQLState", "08003");
+            return assertThatThrownBy(() -> connection.setAutoCommit(true)).isInstanceOf(SQLException.class);
+        });
+
+        assertThat(bills()).isZero();
+    }
+
+    @Test
+    void without_the_permission_the_work_waits_and_says_so() throws Exception {
+        judge.execute("create role clerk login password 'clerk'; grant all on orders to clerk");
+        Connection left = old.begin(fenced(url), "select 1");
+        DataSource pool = fenced(url + "&user=clerk&password=clerk");
+
+        Future<Connection> work = inBackground(() -> next.begin(pool, BILL));
+
+        soon().until(() -> next.fence().whyBlocked().isPresent());
+        assertThat(work).isNotDone();
+        left.rollback();
+        work.get(2, TimeUnit.MINUTES).commit();
+        assertThat(next.fence().whyBlocked()).isEmpty();
+    }
+
+    @Test
+    void isolation_levels_and_read_only_transactions_work() throws Exception {
+        assertKeepsTransactionSettings(fenced(url));
+        assertKeepsTransactionSettings(TermDataSource.fenced(new LazyConnectionDataSourceProxy(pool(url))));
+    }
+
+    private void assertKeepsTransactionSettings(DataSource pool) throws Exception {
+        Connection connection = next.begin(
+                pool,
+                "/* a; b */ set local work_mem = '8MB';",
+                "LOCK orders",
+                "SET TRANSACTION ISOLATION LEVEL SERIALIZABLE");
+        assertThat(ask(connection, MARKS)).isEqualTo("2");
+        assertThat(ask(connection, "show transaction_isolation")).isEqualTo("serializable");
+        connection.commit();
+
+        connection.prepareStatement("select 1").close();
+        connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
+        connection.setReadOnly(true);
+        assertThat(ask(connection, MARKS)).isEqualTo("2");
+        assertThat(ask(connection, "show transaction_read_only")).isEqualTo("on");
+        connection.commit();
+    }
+
+    @Test
+    void the_mark_survives_savepoints_and_comes_again_for_a_reused_statement() throws Exception {
+        Connection connection = next.begin(fenced(url));
+        Connection unseen = connection.unwrap(Connection.class);
+        PreparedStatement reused = connection.prepareStatement("set local work_mem = '8MB'; " + BILL);
+
+        Savepoint first = connection.setSavepoint();
+        assertThatThrownBy(() -> ask(connection, "select 1 / 0")).isInstanceOf(SQLException.class);
+        connection.rollback(first);
+        assertThat(ask(unseen, MARKS)).isEqualTo("2");
+
+        for (Connection commits : List.of(connection, unseen)) {
+            commits.commit();
+            reused.execute();
+            assertThat(ask(unseen, MARKS)).isEqualTo("2");
+        }
+    }
+
+    @Test
+    void a_connection_keeps_the_interfaces_of_its_driver() throws Exception {
+        Connection connection =
+                next.asHandler(() -> transaction(TermDataSource.fenced(new DriverManagerDataSource(url))));
+
+        assertThat(connection).isInstanceOf(PGConnection.class);
+        assertThat(connection.prepareStatement(BILL)).isInstanceOf(PGStatement.class);
+    }
+
+    @Test
+    void a_lazy_connection_without_a_statement_never_connects() throws Exception {
+        HikariDataSource pool = pool(url);
+        LazyConnectionDataSourceProxy lazy = new LazyConnectionDataSourceProxy();
+        lazy.setTargetDataSource(pool);
+        lazy.setDefaultAutoCommit(true);
+        lazy.setDefaultTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
+
+        try (Connection connection = next.begin(TermDataSource.fenced(lazy))) {
+            connection.commit();
+            connection.setAutoCommit(true);
+        }
+
+        assertThat(pool.isRunning()).isFalse();
+    }
+
+    @Test
+    void a_transaction_gets_one_more_statement_even_through_nested_sources_and_none_without_the_fence()
+            throws Exception {
+        assertThat(statementsOfTransaction(TermDataSource.of(pool(url)))).hasSize(2);
+        assertThat(statementsOfTransaction(fenced(url))).hasSize(3);
+        assertThat(statementsOfTransaction(TermDataSource.fenced(new DelegatingDataSource(fenced(url)))))
+                .hasSize(3);
+        assertThat(statementsOfTransaction(TermDataSource.fenced(new LazyConnectionDataSourceProxy(fenced(url)))))
+                .hasSize(3);
+    }
+
+    /** Returns the queries that the server has logged for a transaction that makes two. */
+    private List<String> statementsOfTransaction(DataSource source) throws Exception {
+        Connection connection = next.begin(source, "set log_statement = 'all'");
+        String session = "[" + ask(connection, "select pg_backend_pid()") + "]";
+        connection.commit();
+        int before = Files.readAllLines(server.logFile(), StandardCharsets.ISO_8859_1)
+                .size();
+        ask(connection, "select 1");
+        ask(connection, "select 2");
+        connection.commit();
+        return Files.readAllLines(server.logFile(), StandardCharsets.ISO_8859_1).stream()
+                .skip(before)
+                .filter(line -> line.contains(session) && line.contains("select"))
+                .toList();
+    }
+
+    /** A wait for a row fails in the end, so that a missing fence fails a test instead of hanging it. */
+    private String newDatabase() {
+        String name = server.newDatabase();
+        new JdbcTemplate(new DriverManagerDataSource(server.url(name)))
+                .execute("create table orders as select 0 as bills; alter database " + name
+                        + " set lock_timeout = '30s'");
+        return server.url(name);
+    }
+
+    private HikariDataSource pool(String at) {
+        HikariDataSource pool = new HikariDataSource();
+        pool.setJdbcUrl(at);
+        pool.setMinimumIdle(0);
+        opened.push(pool);
+        return pool;
+    }
+
+    private DataSource fenced(String at) {
+        return TermDataSource.fenced(pool(at));
+    }
+
+    private Connection transaction(DataSource source, String... statements) throws SQLException {
+        Connection connection = source.getConnection();
+        opened.push(() -> Abort.closeQuietly(connection));
+        connection.setAutoCommit(false);
+        for (String sql : statements) {
+            connection.createStatement().execute(sql);
+        }
+        return connection;
+    }
+
+    private int bills() {
+        return judge.queryForObject("select sum(bills) from orders", Integer.class);
+    }
+
+    private static String ask(Connection connection, String query) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery(query)) {
+            assertThat(row.next()).isTrue();
+            return row.getString(1);
+        }
+    }
+
+    private static <T> Future<T> inBackground(Callable<T> work) {
+        return new SimpleAsyncTaskExecutor().submit(work);
+    }
+}

@@ -1,0 +1,166 @@
+package dev.highlander.jdbc.internal.loan;
+
+import dev.highlander.internal.singleton.TermFence;
+import dev.highlander.jdbc.internal.connection.Abort;
+import dev.highlander.jdbc.internal.loan.DetachedCall.Work;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
+/** One call of {@code getConnection} by a singleton. If data sources are nested, one loan remains in the end. */
+final class Borrow {
+    /** The innermost borrow in progress on a thread, because its data source may ask another lender. */
+    private static final ThreadLocal<@Nullable Borrow> CURRENT = new ThreadLocal<>();
+
+    private final Loan loan;
+    private final Scope scope;
+    private final @Nullable Borrow outer;
+    private final @Nullable KnownPool pool;
+    private final boolean isSameForAllThreads;
+
+    /** The loans that data sources behind this one have granted meanwhile. */
+    private final List<Loan> inner = new ArrayList<>();
+
+    private volatile boolean isFenced;
+
+    Borrow(@Nullable Lender lender, Loan loan) {
+        this.loan = loan;
+        this.scope = loan.scope;
+        this.outer = CURRENT.get();
+        this.pool = lender == null ? null : lender.pool();
+        this.isSameForAllThreads =
+                (lender != null && lender.isSameForAllThreads()) || (outer != null && outer.isSameForAllThreads);
+        this.isFenced = (lender != null && lender.isFenced()) || (scope.fence != null && scope.fence.isRequired());
+    }
+
+    /** Passes the wish for the fence outwards, because the outermost connection may be the only one that stays tied. */
+    static void fenceThoseInProgress() {
+        for (Borrow each = CURRENT.get(); each != null; each = each.outer) {
+            each.isFenced = true;
+        }
+    }
+
+    Connection take(Work<Connection> request) throws SQLException {
+        try {
+            if (scope.refuses()) {
+                throw scope.refusal();
+            }
+            return tie(ask(request));
+        } catch (Throwable t) {
+            inner.forEach(Loan::end);
+            loan.end();
+            throw t;
+        } finally {
+            if (outer == null) {
+                scope.afterBorrow(loan);
+            }
+        }
+    }
+
+    private Borrowed ask(Work<Connection> request) throws SQLException {
+        DataSource source = Objects.requireNonNull(loan.source());
+        PoolProfile profile =
+                pool == null || isSameForAllThreads || !scope.detachesCalls(pool) ? null : profileOf(source, pool);
+        boolean mayDetach = profile != null ? profile.mayDetachBorrow() : pool != null || isSameForAllThreads;
+        Borrowed borrowed;
+        if (mayDetach && scope.detachesBorrow(pool)) {
+            borrowed = detach(() -> examine(run(request), profile), late -> Abort.closeQuietly(late.handle()));
+        } else {
+            loan.waitsInPlace.set(true);
+            borrowed = examine(run(request), profile);
+            loan.waitsInPlace.set(false);
+        }
+        if (profile != null && !borrowed.route().mayDetach()) {
+            profile.warnOfCallsInPlace(source, scope.term.key());
+        }
+        return borrowed;
+    }
+
+    private PoolProfile profileOf(DataSource source, KnownPool kind) throws SQLException {
+        PoolProfile cached = PoolProfile.cached(source);
+        return cached != null ? cached : detach(() -> PoolProfile.read(source, kind), late -> {});
+    }
+
+    private <T> T detach(Work<T> work, Consumer<T> late) throws SQLException {
+        return DetachedCall.run(scope.term.key(), work, () -> scope.refuses() ? scope.refusal() : null, late);
+    }
+
+    private Connection run(Work<Connection> request) throws SQLException {
+        Borrow before = CURRENT.get();
+        CURRENT.set(this);
+        try {
+            return request.run();
+        } finally {
+            CURRENT.set(before);
+        }
+    }
+
+    private Borrowed examine(Connection handle, @Nullable PoolProfile profile) {
+        if (pool == null || !(scope.detachesCalls(pool) || isFenced)) {
+            return new Borrowed(handle, unexaminedRoute());
+        }
+        Connection below = pool.below(handle);
+        Route route = profile == null ? unexaminedRoute() : profile.routeOf(below);
+        KnownDriver driver =
+                route.driver() != null ? route.driver() : KnownDriver.of(below).orElse(null);
+        return driver == null
+                ? new Borrowed(handle, route, null, profile != null && !route.mayDetach())
+                : new Borrowed(handle, route, driver.unwrap(below), false);
+    }
+
+    private Route unexaminedRoute() {
+        return isSameForAllThreads && scope.detachesCalls(pool) ? Route.UNTESTED : Route.IN_PLACE;
+    }
+
+    Connection tie(Borrowed borrowed) throws SQLException {
+        if (scope.refuses()) {
+            loan.end();
+            DetachedCall.THREADS.execute(() -> Abort.closeQuietly(borrowed.handle()));
+            throw scope.refusal();
+        }
+        TiedConnection tied = JdbcProxy.owner(borrowed.handle());
+        if (tied == null) {
+            tied = loan.grant(borrowed);
+        } else {
+            loan.end();
+        }
+        endInnerLoansBeside(tied);
+        if (outer != null) {
+            outer.inner.add(tied.loan);
+        }
+        if (isFenced) {
+            fence(tied);
+        }
+        return tied.proxy();
+    }
+
+    /**
+     * Only the returned connection stays tied, because the source may be a pool that shares the others among all threads. The exception
+     * is a handler's connection from a pool behind a wrapper, whose calls must remain detached.
+     */
+    private void endInnerLoansBeside(TiedConnection returned) {
+        for (Loan each : inner) {
+            TiedConnection other = Objects.requireNonNull(each.connection());
+            if (!other.equals(returned) && (scope.followsStatements() || !other.route.mayDetach())) {
+                loan.replace(each);
+            }
+        }
+    }
+
+    private void fence(TiedConnection tied) throws SQLException {
+        TermFence fence = scope.fence;
+        if (fence != null && Unfenced.isOn(fence, loan.source()) && scope.allowsFence()) {
+            try {
+                tied.fence(fence);
+            } catch (SQLException | RuntimeException e) {
+                Abort.closeQuietly(tied.proxy());
+                throw e;
+            }
+        }
+    }
+}
