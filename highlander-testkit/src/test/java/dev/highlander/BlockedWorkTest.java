@@ -10,6 +10,7 @@ import dev.highlander.internal.request.Trouble;
 import dev.highlander.internal.shared.SilentTransaction;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.LocksUnavailableException;
+import dev.highlander.lock.Loss;
 import dev.highlander.supervisor.Exit;
 import dev.highlander.testkit.ManualTime;
 import java.time.Duration;
@@ -107,6 +108,28 @@ class BlockedWorkTest {
         time.advance(ofMinutes(1));
 
         assertThat(NodeHealth.troubleOf(billing)).isPresent();
+    }
+
+    @Test
+    void a_node_asks_after_its_own_lost_term_but_not_after_a_graceful_stop() {
+        stage.shelf.seesEnds = true;
+        Singleton billing = takeOver("billing");
+        time.advance(ofMinutes(1));
+
+        stage.locks.lose(billing.key(), Loss.DISCONNECTED);
+        assertThat(queriesInNextTerm(billing)).isOne();
+
+        billing.stepDown(Duration.ZERO);
+        assertThat(queriesInNextTerm(billing)).isZero();
+    }
+
+    private int queriesInNextTerm(Singleton stopping) {
+        queries = 0;
+        time.runUntilIdle();
+        puppets.last().end(Exit.stopped());
+        time.advance(ofMinutes(2));
+        assertThat(stopping.state()).isEqualTo(State.RUNNING);
+        return queries;
     }
 
     private Singleton takeOver(String key) {

@@ -3,6 +3,7 @@ package dev.highlander;
 import dev.highlander.internal.shared.LockScope;
 import dev.highlander.internal.shared.ReservationShelf;
 import dev.highlander.internal.shared.SilentTransaction;
+import dev.highlander.lock.Claimant;
 import dev.highlander.lock.Guarantee;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Locks;
@@ -36,6 +37,7 @@ final class ReservingLocks implements ReservationShelf {
     volatile boolean stopsOnOutage;
     volatile boolean isVolatile;
     volatile boolean promisesOneCopy;
+    volatile boolean seesEnds;
     volatile Optional<LockScope> scope = Optional.empty();
 
     Locks around(FakeLocks fake) {
@@ -50,6 +52,9 @@ final class ReservingLocks implements ReservationShelf {
                                 true,
                                 fake.guarantee().lease(),
                                 fake.guarantee().bounds());
+                    }
+                    if (method.getName().equals("claim") && seesEnds) {
+                        return fake.claim((Key) arguments[0], new SeenEnds((Claimant) arguments[1]));
                     }
                     return method.getDeclaringClass() == Source.class ? this : method.invoke(fake, arguments);
                 });
