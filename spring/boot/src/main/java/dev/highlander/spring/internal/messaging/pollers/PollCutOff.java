@@ -39,13 +39,12 @@ final class PollCutOff {
     /** A rollback may remove a file's mark too, so a later reset of the filter could remove the mark of the next holder. */
     private static final long RESET_NANOS = 3_000_000_000L;
 
+    private static final ThreadLocal<@Nullable Poll> OF_THREAD = new ThreadLocal<>();
+
     private final HandlerGate polls;
 
     /** These wait for the first term, because a channel may not exist before. */
     private final List<Runnable> channelGuards = new ArrayList<>();
-
-    /** The poll of the current thread. */
-    private final ThreadLocal<@Nullable Poll> current = new ThreadLocal<>();
 
     private volatile Optional<Term> term = Optional.empty();
     private volatile String key = "";
@@ -124,7 +123,7 @@ final class PollCutOff {
         if (poll.endpoint instanceof SourcePollingChannelAdapter && isOverdue()) {
             return null; // the process was frozen while the transaction began
         }
-        current.set(poll);
+        OF_THREAD.set(poll);
         try {
             Object message = call.proceed();
             poll.keepIfOverdue();
@@ -134,7 +133,7 @@ final class PollCutOff {
             poll.keepIfOverdue();
             throw t;
         } finally {
-            current.remove();
+            OF_THREAD.remove();
             if (present.keepsCurrentMessage()) {
                 poll.mark().ifPresent(this::giveBack);
                 // Without its message, the end of a transaction neither deletes nor moves the item.
@@ -211,7 +210,7 @@ final class PollCutOff {
                     && !present.keepsCurrentMessage()) {
                 present.callOff(); // another source of that kind, or a wrapper of one
             }
-            Poll poll = current.get();
+            Poll poll = OF_THREAD.get();
             if (poll != null && poll.received == null && poll.endpoint.equals(sender)) {
                 poll.received = message;
             }
