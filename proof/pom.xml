@@ -61,6 +61,7 @@
         <module>sample-tests/spring-boot-3</module>
         <module>listeners/boot-4</module>
         <module>listeners/boot-3</module>
+        <module>database-work</module>
         <module>sample-tests/web-stacks</module>
         <module>sample-tests/cdi</module>
         <module>sample-tests/lock-service</module>
@@ -79,6 +80,7 @@
         <module>components</module>
         <module>listeners/boot-4</module>
         <module>listeners/boot-3</module>
+        <module>database-work</module>
       </modules>
     </profile>
 

@@ -1,0 +1,124 @@
+package dev.highlander.databasework;
+
+import jakarta.persistence.Entity;
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.EntityManagerFactory;
+import jakarta.persistence.Id;
+import jakarta.persistence.JoinColumn;
+import jakarta.persistence.OneToMany;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
+import javax.sql.DataSource;
+import org.springframework.context.ApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.RowCallbackHandler;
+import org.springframework.orm.jpa.SharedEntityManagerCreator;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** The kinds of database work that the benchmark measures. */
+final class Workloads {
+    static final String TABLES = """
+            create unlogged table item as
+                select g id, g amount, g % 7 kind, 'name ' || g as name, 'new' state from generate_series(1, 50000) g;
+            create unlogged table line as select g id, g / 3 item_id from generate_series(3, 3000) g;
+            alter table item add primary key (id);
+            create index on line (item_id);
+            analyze""";
+
+    /** One call of {@code round} handles {@code items} items, such as queries or rows. */
+    record Workload(String name, int items, Runnable round) {}
+
+    @Entity(name = "Item")
+    static class Item {
+        @Id
+        int id;
+
+        int amount;
+        int kind;
+        String name;
+        String state;
+
+        @OneToMany
+        @JoinColumn(name = "item_id")
+        List<Line> lines;
+    }
+
+    @Entity(name = "Line")
+    static class Line {
+        @Id
+        int id;
+    }
+
+    private final JdbcTemplate sql;
+    private final JdbcTemplate streaming;
+    private final EntityManager entities;
+    private final TransactionTemplate transaction;
+
+    /** Uses each value that is read, so that the compiler can't drop the read. */
+    long checksum;
+
+    Workloads(ApplicationContext application) {
+        sql = application.getBean(JdbcTemplate.class);
+        streaming = new JdbcTemplate(application.getBean(DataSource.class));
+        streaming.setFetchSize(1000);
+        entities =
+                SharedEntityManagerCreator.createSharedEntityManager(application.getBean(EntityManagerFactory.class));
+        transaction = application.getBean(TransactionTemplate.class);
+    }
+
+    List<Workload> all() {
+        return List.of(
+                repeated("a borrow with a query", 200, this::query),
+                repeated("a JPA transaction", 50, this::update),
+                new Workload("a lazy load", 200, () -> transaction.executeWithoutResult(status -> loadLazily())),
+                new Workload(
+                        "a row of a streamed scan", 50_000, () -> transaction.executeWithoutResult(status -> scan())),
+                new Workload("a row of a batch", 1000, this::updateInBatch));
+    }
+
+    static Workload borrows(DataSource pool) {
+        return repeated("an unrelated thread's borrow", 200, any -> {
+            try {
+                pool.getConnection().close();
+            } catch (SQLException e) {
+                throw new IllegalStateException(e);
+            }
+        });
+    }
+
+    private static Workload repeated(String name, int items, IntConsumer item) {
+        return new Workload(name, items, () -> IntStream.rangeClosed(1, items).forEach(item));
+    }
+
+    private void query(int id) {
+        checksum += sql.queryForObject("select amount from item where id = ?", Integer.class, id);
+    }
+
+    private void update(int id) {
+        transaction.executeWithoutResult(status -> entities.find(Item.class, id).amount++);
+    }
+
+    private void loadLazily() {
+        for (Item item :
+                entities.createQuery("from Item where id <= 200", Item.class).getResultList()) {
+            checksum += item.lines.size();
+        }
+    }
+
+    private void scan() {
+        streaming.query("select * from item", (RowCallbackHandler) row -> {
+            checksum += row.getInt(1) + row.getInt(2) + row.getInt(3);
+            checksum += row.getString(4).length() + row.getString(5).length();
+        });
+    }
+
+    private void updateInBatch() {
+        sql.batchUpdate(
+                "update item set state = ? where id = ?",
+                IntStream.range(1000, 2000)
+                        .mapToObj(id -> new Object[] {"old", id})
+                        .toList());
+    }
+}
