@@ -50,9 +50,10 @@ class ProgressOfASingletonTest {
         pass(ALLOWED);
         puppets.last().end(Exit.stopped());
         assertThat(hints.trouble().map(Trouble::kind)).contains(Trouble.Kind.FAILED_RECENTLY);
-        String failure = hints.trouble().orElseThrow().text();
+        assertThat(hints.trouble().orElseThrow().text()).startsWith("it runs again");
         hints.work().reportCheckOfWork(false, Trouble.STOPPED);
-        assertThat(hints.trouble()).contains(new Trouble(Trouble.Kind.STOPPED, failure));
+        assertThat(hints.trouble().map(Trouble::kind)).contains(Trouble.Kind.STOPPED);
+        assertThat(hints.trouble().orElseThrow().text()).startsWith("it has failed");
 
         puppets.last().end(Stage.failed("again"));
         assertThat(hints.trouble().map(Trouble::kind)).contains(Trouble.Kind.KEEPS_ENDING);

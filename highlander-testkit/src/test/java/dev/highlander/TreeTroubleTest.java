@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.logging.Level;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -173,5 +174,18 @@ class TreeTroubleTest {
         stage.time.advance(ofMinutes(62));
 
         assertThat(stage.highlander.singletons()).hasSize(5).allMatch(Singleton::isRunning);
+    }
+
+    @Test
+    void a_child_that_notices_a_lost_key_before_its_supervisor_gets_no_warning() throws Exception {
+        start(Supervisor.oneForOne(children));
+        Runnable fail = () -> fetch.last().end(Stage.failed("broken"));
+        assertThat(JobLines.in("dev.highlander.supervisor", Level.WARNING, fail))
+                .hasSize(1);
+
+        stage.hold().deadBy(stage.time.nanos());
+
+        assertThat(JobLines.in("dev.highlander.supervisor", Level.WARNING, fail))
+                .isEmpty();
     }
 }

@@ -22,7 +22,14 @@ final class SupervisorLog {
         this.time = time;
     }
 
-    void failed(String id, Exit exit) {
+    void failed(String id, Exit exit, boolean hasLostKey) {
+        if (hasLostKey) {
+            log(
+                    Level.INFO,
+                    child(id) + " is down after the loss of the key.",
+                    exit.cause().orElse(null));
+            return;
+        }
         String what = exit.kind() == Exit.Kind.NOT_STARTED ? " could not be restarted." : " has failed.";
         log(Level.WARNING, child(id) + what, exit.cause().orElse(null));
     }

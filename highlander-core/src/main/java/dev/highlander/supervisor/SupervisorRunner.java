@@ -332,7 +332,7 @@ final class SupervisorRunner implements Child, OwnedThreads.Marking, WorkProbe {
             specs.remove(forget.slot());
             runs.remove(forget.slot());
         } else if (action instanceof Action.Failed failed) {
-            log.failed(failed.id(), failed.exit());
+            log.failed(failed.id(), failed.exit(), scope.listener().hasLostKey());
             failed.exit().cause().ifPresent(cause -> scope.listener().failed(scope.pathOf(failed.id()), cause));
         } else if (action instanceof Action.StoppedWith stopped) {
             log.stoppedWith(stopped.id(), stopped.cause());

@@ -239,7 +239,7 @@ class AgentsPageTest extends Agents {
                 .pollInterval(500, TimeUnit.MILLISECONDS)
                 .untilAsserted(() -> assertThat(send("GET /api/state", ""))
                         .contains(
-                                "On a, it has failed in the last 5 minutes: exit status 1.",
+                                "has failed in the last 5 minutes: exit status 1.",
                                 "\"key\":\"relay\",\"state\":\"wanted\"",
                                 "highlander undrain b",
                                 "\"key\":\"by-cron\",\"state\":\"idle\""));

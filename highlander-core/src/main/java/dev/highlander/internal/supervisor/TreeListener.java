@@ -24,6 +24,11 @@ public interface TreeListener {
     /** The code of the child at {@code path} starts a command, or has a supervisor start one. */
     default void startsCommand(String path) {}
 
+    /** Whether the singleton no longer holds its key. A child may notice that, and throw, before it is asked to stop. */
+    default boolean hasLostKey() {
+        return false;
+    }
+
     default void starting(String path) {}
 
     default void started(String path) {}

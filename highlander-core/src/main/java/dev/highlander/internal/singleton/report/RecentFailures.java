@@ -57,11 +57,13 @@ final class RecentFailures {
         }
     }
 
-    Optional<String> recentFailure() {
+    Optional<String> recentFailure(boolean runsAgain) {
+        String subject = runsAgain ? "it runs again, but" : "it";
         return lastFailure()
                 .filter(last -> last.at().plus(RECENT).isAfter(time.instant()))
                 .flatMap(Transition::cause)
-                .map(cause -> "it has failed in the last " + RECENT.toMinutes() + " minutes: " + describe(cause));
+                .map(cause ->
+                        subject + " has failed in the last " + RECENT.toMinutes() + " minutes: " + describe(cause));
     }
 
     /** Ends a sentence with a failure. It leaves out the message of the application's exceptions, which may hold secrets. */

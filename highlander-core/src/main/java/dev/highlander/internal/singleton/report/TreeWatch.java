@@ -91,6 +91,11 @@ final class TreeWatch implements TreeListener {
     }
 
     @Override
+    public boolean hasLostKey() {
+        return view.term().filter(term -> !term.isHeld()).isPresent();
+    }
+
+    @Override
     public synchronized void failed(String path, Throwable cause) {
         if (view.term().filter(HeldTerm::isHeld).isPresent()) { // or else the loss may be the cause
             Failures before = failures.get(path);

@@ -119,7 +119,7 @@ public final class WorkCondition {
         if (ofChild.isNeverReady()) {
             return troubleOf(Kind.NEVER_READY, "it has started, but does not get ready.");
         }
-        Optional<String> failure = ofChild.recentFailure();
+        Optional<String> failure = ofChild.recentFailure(view.state() == State.RUNNING && stopOfWork.isEmpty());
         if (ofChild.keepsEnding()) {
             return troubleOf(Kind.KEEPS_ENDING, failure.orElse("it keeps ending without an error."));
         }
