@@ -102,6 +102,7 @@ class BlockedWorkTest {
         silentSinceByPid.put(4711, time.nanos());
         Singleton billing = takeOver("billing");
         isRefused = true;
+        assertThat(linesWithin(40, Level.INFO)).isEmpty();
         assertThat(linesWithin(120, Level.INFO)).singleElement().asString().contains("denied");
 
         isRefused = false;

@@ -26,7 +26,7 @@ final class TransactionWatch {
     private final TransactionSearch search = new TransactionSearch();
     private volatile Map<Key, SilentTransaction> blockers = Map.of();
     private boolean isQueryPending;
-    private boolean hasLoggedFailure;
+    private int refusalsInARow;
 
     TransactionWatch(System.Logger log, Agenda events, Locks locks) {
         this.log = log;
@@ -82,6 +82,7 @@ final class TransactionWatch {
     }
 
     private void report(TransactionSearch.Findings findings) {
+        refusalsInARow = 0;
         blockers = findings.blockers();
         for (SilentTransaction each : findings.unlogged()) {
             log.log(
@@ -91,12 +92,14 @@ final class TransactionWatch {
         }
     }
 
-    /** An outage has its own lines in the log. A refusal may last, so the next try comes late. */
+    /**
+     * A refusal may last, so the next try comes late. An outage has its own lines in the log, and the first failure may come from one that
+     * the node has not noticed yet.
+     */
     private void failed(ReservationShelf shelf, RuntimeException failure) {
         blockers = Map.of();
         events.at(time.nanos() + TransactionSearch.DELAY.toNanos(), () -> queryLater(shelf));
-        if (!hasLoggedFailure && locks.condition().isReached()) {
-            hasLoggedFailure = true;
+        if (locks.condition().isReached() && ++refusalsInARow == 2) {
             log.log(
                     Level.INFO,
                     "This node can't check whether an earlier holder has left a transaction open, and will try again. "
