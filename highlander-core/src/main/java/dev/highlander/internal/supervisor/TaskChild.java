@@ -29,9 +29,11 @@ public final class TaskChild implements Child, OwnedThreads.Marking {
     static Child start(Task task, ThreadFactory threads) {
         TaskChild child = new TaskChild(task, threads);
         ChildRun.announce(child);
+        OwnedThreads.mark(child.thread); // a factory may run code of its own before the task
         try {
             child.thread.start();
         } catch (Throwable t) { // no thread is available, so nothing of the child runs
+            OwnedThreads.unmark(child.thread);
             child.ended.complete(Exit.notStarted(t));
             throw t;
         }
@@ -58,6 +60,8 @@ public final class TaskChild implements Child, OwnedThreads.Marking {
             return t instanceof InterruptedException
                     ? Exit.stopped()
                     : Exit.stopped().because(t);
+        } finally {
+            OwnedThreads.unmark(thread);
         }
     }
 

@@ -18,12 +18,13 @@ import dev.highlander.jdbc.datasource.TermDataSource;
 import dev.highlander.jdbc.internal.connection.Abort;
 import dev.highlander.jdbc.internal.loan.HandlerScope;
 import dev.highlander.lock.Lease;
-import dev.highlander.lock.Locks;
 import dev.highlander.lock.Subscription;
 import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.testkit.FakeLocks;
 import dev.highlander.time.Time;
+import java.io.File;
 import java.io.StringReader;
+import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,6 +39,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -54,16 +56,22 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.PGConnection;
 import org.postgresql.PGStatement;
 import org.postgresql.ds.PGSimpleDataSource;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.jdbc.DataSourceBuilder;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.integration.dsl.IntegrationFlow;
 import org.springframework.integration.dsl.Pollers;
+import org.springframework.integration.file.filters.FileSystemPersistentAcceptOnceFileListFilter;
+import org.springframework.integration.metadata.SimpleMetadataStore;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.springframework.util.ReflectionUtils;
 
 /** Each node has fake locks of its own, so an earlier term can keep its transaction open, as after the death of its machine. */
 @Tag("thorough")
@@ -189,23 +197,75 @@ class FenceTest {
     @Test
     void the_switch_fences_a_handler_on_a_bean() throws Exception {
         Connection left = old.begin(fenced(url), BILL);
-        Locks locks = FenceableLocks.of(
-                FakeLocks.withLease(Time.system(), Lease.of(Duration.ofHours(1)))
-                        .automatic(),
-                "shop");
 
-        opened.push(new SpringApplicationBuilder(
-                        ListenerContract.Application.class, SilentDatabase.Beans.class, Invoices.class)
+        startWithSwitch(Invoices.class);
+
+        soon().until(() -> bills() == 1);
+        assertThat(left.isValid(60)).isFalse();
+    }
+
+    @Test
+    void a_poll_whose_commit_is_refused_gives_its_file_back(@TempDir Path folder) throws Exception {
+        Path file = Files.createFile(folder.resolve("order"));
+
+        WakesBeforeCommit poller =
+                startWithSwitch(WakesBeforeCommit.class, "folder=" + folder).getBean(WakesBeforeCommit.class);
+
+        assertThat(poller.forgotten.get(2, TimeUnit.MINUTES)).isEqualTo(file.toString());
+        assertThat(bills()).isZero();
+    }
+
+    private ConfigurableApplicationContext startWithSwitch(Class<?> flow, String... properties) {
+        FakeLocks locks = FakeLocks.withLease(Time.system(), Lease.of(Duration.ofHours(1)))
+                .automatic();
+        ConfigurableApplicationContext started = new SpringApplicationBuilder(
+                        ListenerContract.Application.class, SilentDatabase.Beans.class, flow)
                 .properties(
                         "database=" + url,
                         "highlander.fence-transactions=true",
                         "highlander.when-stuck=halt",
                         "spring.main.banner-mode=off")
-                .initializers(context -> context.getBeanFactory().registerSingleton("locks", locks))
-                .run());
+                .properties(properties)
+                .initializers(context -> {
+                    context.getBeanFactory().registerSingleton("locks", FenceableLocks.of(locks, "shop"));
+                })
+                .run();
+        opened.push(started);
+        return started;
+    }
 
-        soon().until(() -> bills() == 1);
-        assertThat(left.isValid(60)).isFalse();
+    static class WakesBeforeCommit {
+        final CompletableFuture<String> forgotten = new CompletableFuture<>();
+
+        @Bean
+        @ClusterSingleton("billing")
+        IntegrationFlow billing(@Value("${folder}") File folder, DataSource pool, Highlander node) {
+            SimpleMetadataStore shared = new SimpleMetadataStore() {
+                @Override
+                public String remove(String key) {
+                    forgotten.complete(key);
+                    return super.remove(key);
+                }
+            };
+            var files = org.springframework.integration.file.dsl.Files.inboundAdapter(folder)
+                    .filter(new FileSystemPersistentAcceptOnceFileListFilter(shared, ""));
+            var poller = Pollers.fixedDelay(Duration.ofHours(1)).transactional(new DataSourceTransactionManager(pool));
+            return IntegrationFlow.from(files, source -> source.poller(poller))
+                    .handle(order -> {
+                        new JdbcTemplate(pool).update(BILL);
+                        // Only the fence's check fails, because an overdue hold could halt the JVM of the tests.
+                        Term term = soon().until(
+                                        () -> node.singletons().stream()
+                                                .flatMap(each -> each.term().stream())
+                                                .findAny(),
+                                        Optional::isPresent)
+                                .orElseThrow();
+                        Method end = ReflectionUtils.findMethod(TermFence.class, "end");
+                        ReflectionUtils.makeAccessible(end);
+                        ReflectionUtils.invokeMethod(end, TermFence.of(term).orElseThrow());
+                    })
+                    .get();
+        }
     }
 
     static class Invoices {

@@ -71,6 +71,32 @@ class AbortBehindPoolTest {
         assertThat(driver.isValid(60)).isTrue();
     }
 
+    /** The abort of H2 does nothing, and Tomcat's pool does not roll back. */
+    @Test
+    void the_next_borrower_does_not_inherit_the_transaction_of_a_connection_that_survives_its_abort() throws Exception {
+        var pool = new org.apache.tomcat.jdbc.pool.DataSource();
+        pool.setUrl("jdbc:h2:mem:survives;DB_CLOSE_DELAY=-1;INIT=create table if not exists half (id int)");
+        pool.setDriverClassName("org.h2.Driver");
+        pool.setInitialSize(1);
+        pool.setMaxActive(1);
+        Connection tied = TiedConnectionTest.inOneTerm(() -> {
+            Connection taken = TermDataSource.of(pool).getConnection();
+            taken.setAutoCommit(false);
+            taken.createStatement().execute("insert into half values (1)");
+            return taken;
+        });
+
+        tied.close();
+
+        try (Connection next = pool.getConnection()) {
+            assertThat(next.getAutoCommit()).isTrue();
+            assertThat(next.createStatement().executeQuery("select * from half").next())
+                    .isFalse();
+        } finally {
+            pool.close();
+        }
+    }
+
     /** Under JTA, the rollback follows the close. It would wait for a frozen server, or lend the connection out before its abort. */
     @Test
     void a_task_that_closes_its_connection_after_a_loss_waits_for_the_abort() throws Exception {

@@ -25,7 +25,10 @@ final class WrappingSource {
     private static Connection wrap(Connection real, boolean unwraps) {
         return proxy(Connection.class, (self, method, arguments) -> {
             String name = method.getName();
-            if (name.equals("abort") || (!unwraps && method.getDeclaringClass() == Wrapper.class)) {
+            if (!unwraps && method.getDeclaringClass() == Wrapper.class) {
+                throw new AbstractMethodError(name); // as in a driver from before JDBC 4
+            }
+            if (name.equals("abort")) {
                 throw new SQLFeatureNotSupportedException(name);
             }
             try {

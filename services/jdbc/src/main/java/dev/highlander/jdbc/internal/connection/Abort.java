@@ -53,7 +53,7 @@ public final class Abort {
             try {
                 return handle.isWrapperFor(
                         Class.forName(name, false, driverOf(handle).getClass().getClassLoader()));
-            } catch (ClassNotFoundException | SQLException | RuntimeException e) {
+            } catch (ClassNotFoundException | SQLException | RuntimeException | AbstractMethodError e) {
                 return false;
             }
         });
@@ -77,7 +77,7 @@ public final class Abort {
     public static Connection driverOf(Connection handle) {
         try {
             return Objects.requireNonNullElse(handle.unwrap(Connection.class), handle);
-        } catch (SQLException | RuntimeException e) { // it is closed, or does not unwrap
+        } catch (SQLException | RuntimeException | AbstractMethodError e) { // it is closed, or does not unwrap
             return handle;
         }
     }

@@ -67,16 +67,13 @@ final class Borrow {
         PoolProfile profile =
                 pool == null || isSameForAllThreads || !scope.detachesCalls(pool) ? null : profileOf(source, pool);
         boolean mayDetach = profile != null ? profile.mayDetachBorrow() : pool != null || isSameForAllThreads;
-        Borrowed borrowed;
-        if (mayDetach && scope.detachesBorrow(pool)) {
-            borrowed = detach(() -> examine(run(request), profile), late -> Abort.closeQuietly(late.handle()));
-        } else {
-            loan.waitsInPlace.set(true);
-            borrowed = examine(run(request), profile);
-            loan.waitsInPlace.set(false);
-        }
+        boolean detaches = mayDetach && scope.detachesBorrow(pool);
+        loan.waitsInPlace.set(!detaches);
+        Connection handle = detaches ? detach(() -> run(request), Abort::closeQuietly) : run(request);
+        loan.waitsInPlace.set(false);
+        Borrowed borrowed = examine(handle, profile);
         if (profile != null && !borrowed.route().mayDetach()) {
-            profile.warnOfCallsInPlace(source, scope.term.key());
+            profile.warnOfCallsInPlace(source, scope);
         }
         return borrowed;
     }
@@ -100,17 +97,29 @@ final class Borrow {
         }
     }
 
-    private Borrowed examine(Connection handle, @Nullable PoolProfile profile) {
+    private Borrowed examine(Connection handle, @Nullable PoolProfile profile) throws SQLException {
         if (pool == null || !(scope.detachesCalls(pool) || isFenced)) {
             return new Borrowed(handle, unexaminedRoute());
         }
         Connection below = pool.below(handle);
-        Route route = profile == null ? unexaminedRoute() : profile.routeOf(below);
-        KnownDriver driver =
-                route.driver() != null ? route.driver() : KnownDriver.of(below).orElse(null);
-        return driver == null
-                ? new Borrowed(handle, route, null, profile != null && !route.mayDetach())
-                : new Borrowed(handle, route, driver.unwrap(below), false);
+        Route route = profile == null ? unexaminedRoute() : routeOf(handle, below, profile);
+        KnownDriver driver = route.driver();
+        if (driver != null) {
+            return new Borrowed(handle, route, driver.unwrap(below), false);
+        }
+        boolean isWrapped =
+                profile != null && !route.mayDetach() && KnownDriver.of(below).isEmpty();
+        return new Borrowed(handle, route, isWrapped ? null : below, isWrapped);
+    }
+
+    private Route routeOf(Connection handle, Connection below, PoolProfile profile) throws SQLException {
+        Route known = profile.knownRouteOf(below);
+        if (known != null) {
+            return known;
+        }
+        return profile.mayDetachBorrow()
+                ? detach(() -> profile.examine(below), late -> Abort.closeQuietly(handle))
+                : profile.examine(below);
     }
 
     private Route unexaminedRoute() {

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A connection as its data source has returned it.
  *
- * @param driver the driver's own connection behind the handle; null if it is not known
+ * @param driver the innermost connection behind the handle, which is aborted if the handle is busy; null if it is not known
  * @param isWrapped whether code between handle and driver may choose another connection of the driver for each statement
  */
 record Borrowed(Connection handle, Route route, @Nullable Connection driver, boolean isWrapped) {
@@ -14,8 +14,13 @@ record Borrowed(Connection handle, Route route, @Nullable Connection driver, boo
         this(handle, route, null, false);
     }
 
-    /** Asks the wrapper which connection it gives to the current thread. */
-    Borrowed withCurrentDriver() {
-        return new Borrowed(handle, route, KnownDriver.unwrapAny(handle), true);
+    /** Asks the wrapper which connection it gives to the current thread. Before other calls, it may have none, or may choose another. */
+    Borrowed before(JdbcMethod method, Object target) {
+        if (!isWrapped || (target != handle && !method.executes)) {
+            return this;
+        }
+        boolean isConnected =
+                method.executes || (driver != null && (method.name.equals("commit") || method.name.equals("rollback")));
+        return new Borrowed(handle, route, isConnected ? KnownDriver.unwrapAny(handle) : null, true);
     }
 }

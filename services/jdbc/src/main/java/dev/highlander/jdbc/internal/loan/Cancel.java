@@ -2,8 +2,10 @@ package dev.highlander.jdbc.internal.loan;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Statement;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Asks a server to stop the work of a connection. This may block, because drivers open another connection for it. */
 final class Cancel {
@@ -16,7 +18,7 @@ final class Cancel {
      * @param running the calls of {@code connection} that are in progress
      */
     static void send(Connection connection, List<Call> running) throws SQLException {
-        Connection postgres = KnownDriver.POSTGRES.unwrap(connection);
+        Object postgres = postgresBehind(connection);
         if (postgres != null) {
             try {
                 postgres.getClass().getMethod("cancelQuery").invoke(postgres);
@@ -29,6 +31,17 @@ final class Cancel {
             if (call.target instanceof Statement statement) {
                 statement.cancel();
             }
+        }
+    }
+
+    /** Some application servers unwrap only to interfaces. */
+    private static @Nullable Object postgresBehind(Connection connection) throws SQLException {
+        Connection own = KnownDriver.POSTGRES.unwrap(connection);
+        try {
+            Class<?> type = Class.forName("org.postgresql.PGConnection");
+            return own == null && connection.isWrapperFor(type) ? connection.unwrap(type) : own;
+        } catch (ClassNotFoundException | SQLFeatureNotSupportedException | AbstractMethodError e) {
+            return own;
         }
     }
 }

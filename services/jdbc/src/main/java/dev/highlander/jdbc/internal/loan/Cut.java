@@ -93,7 +93,8 @@ final class Cut {
             givenUp.complete(true);
         }
         var unused = givenUp.completeOnTimeout(true, cancelMillis + cancelMillis / 2, MILLISECONDS);
-        long beforeAbort = isClosing ? GIVING_BACK_MILLIS : Math.max(cancelMillis, MIN_CANCEL_MILLIS);
+        long beforeAbort =
+                isClosing && cancelMillis > 0 ? GIVING_BACK_MILLIS : Math.max(cancelMillis, MIN_CANCEL_MILLIS);
         DetachedCall.THREADS.execute(() -> cancelAndAbort(beforeAbort));
     }
 
@@ -128,12 +129,20 @@ final class Cut {
 
     private void discard() {
         CompletableFuture.allOf(abortReturned, cancelReturned, calls.ended()).join();
+        Connection handle = borrowed.handle();
         try {
-            borrowed.handle().createStatement().close();
+            handle.createStatement().close();
+            // The connection has survived, as on H2 or MariaDB, and Tomcat's pool would lend it out in the middle of
+            // its transaction.
+            if (!handle.getAutoCommit()) {
+                handle.rollback();
+            }
+            Abort.closeQuietly(borrowed.isWrapped() ? null : borrowed.driver());
+            handle.createStatement().close();
         } catch (SQLException | RuntimeException expected) {
             // This failure makes HikariCP evict the aborted connection. Otherwise the next user would get it.
         }
-        Abort.closeQuietly(borrowed.handle());
+        Abort.closeQuietly(handle);
     }
 
     private void cancelAndAbort(long beforeAbortMillis) {
@@ -216,11 +225,13 @@ final class Cut {
     private void abortNow() throws SQLException {
         Connection handle = borrowed.handle();
         Connection busy = busyDriver();
-        if (busy != null) {
-            busy.abort(Runnable::run);
-            return;
-        }
         try {
+            if (busy != null) {
+                busy.abort(Runnable::run);
+                if (!borrowed.isWrapped()) {
+                    return;
+                }
+            }
             if (isClosing) { // only the pool knows whether the driver's connection is still the child's
                 handle.abort(Runnable::run);
             } else {

@@ -64,7 +64,7 @@ final class Fence {
         this.marks = marks;
         this.source = source;
         this.handle = borrowed.handle();
-        this.fixed = driver == null || borrowed.isWrapped() ? null : KnownDriver.POSTGRES.unwrap(driver);
+        this.fixed = driver != null && !borrowed.isWrapped() && KnownDriver.POSTGRES.isOwn(driver) ? driver : null;
         this.hasConnected = fixed != null;
         this.check = check;
         this.clearing = new Clearing(marks, term, check);

@@ -61,7 +61,7 @@ public final class HandlerScope extends Scope {
     /** Refuses the current thread all connections after {@code nanos}, for the rest of its life. */
     public static void limit(Term term, long nanos) {
         long end = System.nanoTime() + nanos;
-        bind(term, () -> System.nanoTime() - end > 0);
+        bind(term, () -> System.nanoTime() - end >= 0);
     }
 
     public void close() {

@@ -50,7 +50,7 @@ final class JdbcProxy implements InvocationHandler {
 
     private final RequestSize size;
 
-    /** The text of a prepared statement, or else the first text of a batch. */
+    /** The text of a prepared statement, or else the first texts of a batch. */
     private @Nullable String sql;
 
     /** How many rows of a result set the driver has in memory; negative before the first row. */
@@ -148,10 +148,7 @@ final class JdbcProxy implements InvocationHandler {
                 return unwrap(method, arguments);
             }
             case SET_PARAMETER -> size.setParameter(arguments[0], arguments[1]);
-            case ADD_BATCH -> {
-                size.addBatch(textIn(arguments));
-                sql = sql == null ? textIn(arguments) : sql;
-            }
+            case ADD_BATCH -> addBatch(textIn(arguments));
             default -> {}
         }
         return call(method, arguments);
@@ -176,6 +173,13 @@ final class JdbcProxy implements InvocationHandler {
             sql = target instanceof PreparedStatement ? sql : null;
         }
         return result;
+    }
+
+    private void addBatch(@Nullable String text) {
+        if (text != null && size.bytes() < RequestSize.LARGE_BYTES) {
+            sql = sql == null ? text : sql + "\n;" + text;
+        }
+        size.addBatch(text);
     }
 
     private static @Nullable String textIn(@Nullable Object[] arguments) {

@@ -64,9 +64,11 @@ enum KnownDriver {
 
     /** Empty for a wrapper, and for a driver's special connections, such as those that choose among several hosts. */
     static Optional<KnownDriver> of(Connection connection) {
-        return Stream.of(values())
-                .filter(each -> each.connectionName.equals(connection.getClass().getName()))
-                .findAny();
+        return Stream.of(values()).filter(each -> each.isOwn(connection)).findAny();
+    }
+
+    boolean isOwn(Connection connection) {
+        return connectionName.equals(connection.getClass().getName());
     }
 
     static boolean anyContains(String className) {

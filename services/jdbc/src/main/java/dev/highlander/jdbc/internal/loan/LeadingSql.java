@@ -12,7 +12,7 @@ final class LeadingSql {
     private static final Pattern WITHOUT_SNAPSHOT =
             Pattern.compile("(?is)" + GAP + "(set|reset|show|lock|begin|start)\\b");
 
-    private static final Pattern NEEDS_TO_BE_FIRST = Pattern.compile("(?i)transaction|isolation|\\block\\b");
+    private static final Pattern NEEDS_TO_BE_FIRST = Pattern.compile("(?i)\\b(transaction|isolation|lock\\b)");
 
     private LeadingSql() {}
 

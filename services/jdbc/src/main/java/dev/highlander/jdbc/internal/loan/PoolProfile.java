@@ -1,7 +1,6 @@
 package dev.highlander.jdbc.internal.loan;
 
 import dev.highlander.jdbc.internal.connection.PoolSettings;
-import dev.highlander.lock.Key;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -11,6 +10,7 @@ import java.util.Objects;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -23,12 +23,16 @@ final class PoolProfile {
     private static final Pattern UNTESTED_SETTING = Pattern.compile(
             "(?i)\\b(socketFactory|autoReconnect\\w*|queryTimeout|allowLoadLocalInfile\\w*)=(?!false|0)");
 
-    private static final Pattern SOCKET_TIMEOUT = Pattern.compile("(?i)\\bsocketTimeout=0*[1-9]");
+    private static final Pattern SOCKET_TIMEOUT = Pattern.compile("(?i)\\bsocketTimeout=0*([1-9]\\d{0,8})");
+
+    private static final int TASK_TIMEOUT_SECONDS = 2;
+    private static final int HANDLER_TIMEOUT_SECONDS = 10;
 
     private final KnownPool kind;
     private final String url;
     private final boolean hasUntestedSetting;
-    private final AtomicBoolean needsWarning;
+    private final long socketTimeoutMillis;
+    private final AtomicBoolean hasWarned = new AtomicBoolean();
 
     /** By the name of the class below the pool. */
     private final Map<String, Route> routes = new ConcurrentHashMap<>();
@@ -42,7 +46,9 @@ final class PoolProfile {
         this.hook = kind.hookIn(pool).orElse(null);
         String settings = url + " " + PoolSettings.driverPropertiesOf(pool);
         this.hasUntestedSetting = UNTESTED_SETTING.matcher(settings).find();
-        this.needsWarning = new AtomicBoolean(!SOCKET_TIMEOUT.matcher(settings).find());
+        Matcher timeout = SOCKET_TIMEOUT.matcher(settings);
+        long unitMillis = url.matches(".*:(mysql|mariadb|sqlserver):.*") ? 1 : 1_000;
+        this.socketTimeoutMillis = timeout.find() ? Long.parseLong(timeout.group(1)) * unitMillis : Long.MAX_VALUE;
     }
 
     /** Null until {@link #read} has returned for this pool. */
@@ -62,25 +68,23 @@ final class PoolProfile {
                 || (hook == null && wrapper == null && !(routes.isEmpty() && Wrappers.looksWrapped(url)));
     }
 
-    /** Examines the first connection of each class, which may wait for the server. */
-    Route routeOf(Connection below) {
-        if (hook != null) {
+    /** Null unless a connection of the same class has been examined. */
+    @Nullable
+    Route knownRouteOf(Connection below) {
+        return hook != null ? Route.IN_PLACE : routes.get(below.getClass().getName());
+    }
+
+    /** This may wait for the server. */
+    Route examine(Connection below) {
+        try {
+            Route route = routeOf(Wrappers.examine(below, url));
+            routes.put(below.getClass().getName(), route);
+            return route;
+        } catch (SQLException | RuntimeException | LinkageError e) {
+            // Wrong rows are worse than a halt. The next borrow asks again, because this connection may just be broken.
+            wrapper = Wrappers.nameOf(below);
             return Route.IN_PLACE;
         }
-        String type = below.getClass().getName();
-        Route route = routes.get(type);
-        if (route == null) {
-            try {
-                route = routeOf(Wrappers.examine(below, url));
-                routes.put(type, route);
-            } catch (SQLException | RuntimeException e) {
-                // Wrong rows are worse than a halt. The next borrow asks again, because this connection may just be
-                // broken.
-                wrapper = Wrappers.nameOf(below);
-                return Route.IN_PLACE;
-            }
-        }
-        return route;
     }
 
     private Route routeOf(Wrappers.Finding finding) {
@@ -96,17 +100,19 @@ final class PoolProfile {
         return tested.trustsAbort() && hasUntestedSetting ? new Route(Route.Detached.REMOTE, driver) : tested;
     }
 
-    /** Warns once, unless the driver has a socket timeout already. */
-    void warnOfCallsInPlace(DataSource pool, Key key) {
-        if (needsWarning.getAndSet(false)) {
+    /** Warns once, unless the driver has the socket timeout that this kind of work needs. */
+    void warnOfCallsInPlace(DataSource pool, Scope scope) {
+        int seconds = scope instanceof HandlerScope ? HANDLER_TIMEOUT_SECONDS : TASK_TIMEOUT_SECONDS;
+        if (socketTimeoutMillis > seconds * 1_000L && !hasWarned.getAndSet(true)) {
             Scope.LOG.log(
                     Level.WARNING,
-                    "The singleton " + key + " uses a " + PoolSettings.typeOf(pool) + " that calls "
+                    "The singleton " + scope.term.key() + " uses a " + PoolSettings.typeOf(pool) + " that calls "
                             + (hook != null ? hook : wrapper)
                             + ". That code may need thread-local values, so its calls stay on their thread, where a silent database can"
                             + " block them until this JVM is halted. If it needs none, use TermDataSource.ofPool(dataSource). Otherwise give"
-                            + " the driver a socketTimeout, which also limits each healthy statement: with the default lease, 3 s for loops"
-                            + " and jobs, or 10 s for listeners and pollers.");
+                            + " the driver a socketTimeout, which also limits each healthy statement: with the default lease, "
+                            + TASK_TIMEOUT_SECONDS + " s for loops"
+                            + " and jobs, or " + HANDLER_TIMEOUT_SECONDS + " s for listeners and pollers.");
         }
     }
 }

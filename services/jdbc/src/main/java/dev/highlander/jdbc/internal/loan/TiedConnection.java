@@ -129,8 +129,9 @@ final class TiedConnection {
         boolean isAbortable = !isCut() && isUndisturbed() && route.isAbortable(target, method, requestBytes);
         return await(begin(target, method.name, isAbortable), () -> {
             refuseIfCut();
+            borrowed = borrowed.before(method, target);
             if (method.executes) {
-                beforeExecution();
+                noteUrl();
             } else if (method.cancels && cancelsInPlaceOfDriver(target, method)) {
                 return Optional.empty();
             }
@@ -143,11 +144,7 @@ final class TiedConnection {
     }
 
     /** Not later, because a waiting call may hold the driver's locks. Not earlier, because that would make a lazy data source connect. */
-    private void beforeExecution() {
-        Borrowed present = borrowed;
-        if (present.isWrapped()) {
-            borrowed = present.withCurrentDriver();
-        }
+    private void noteUrl() {
         if (url == null && scope.needsUrl()) {
             url = url();
         }

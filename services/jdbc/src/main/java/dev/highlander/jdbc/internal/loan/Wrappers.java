@@ -7,6 +7,7 @@ import dev.highlander.jdbc.internal.connection.PoolSettings;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
+import java.sql.Driver;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.Set;
@@ -70,14 +71,23 @@ final class Wrappers {
         }
         if (KnownDriver.anyContains(name)) {
             // OpenTelemetry passes an unwrap on, and so may a wrapper below it.
-            return !url.equals(poolUrl) && leadsToAnotherDriver(inner, url)
-                    ? new Finding(null, DriverManager.getDriver(url).getClass().getName())
+            Driver opener = url.equals(poolUrl) ? null : driverOf(url);
+            return opener != null && !KnownDriver.anyContains(opener.getClass().getName())
+                    ? new Finding(null, opener.getClass().getName())
                     : new Finding(KnownDriver.of(inner).orElse(null), null);
         }
         boolean wraps = KnownDriver.unwrapAny(inner) != null
                 || !libraryOf(nameOf(Abort.driverOf(inner))).equals(libraryOf(name))
                 || leadsToAnotherDriver(inner, url);
         return wraps ? new Finding(null, name) : Finding.UNTESTED;
+    }
+
+    private static @Nullable Driver driverOf(String url) {
+        try {
+            return DriverManager.getDriver(url);
+        } catch (SQLException e) {
+            return null;
+        }
     }
 
     @SuppressWarnings("ReferenceEquality") // a wrapper may equal its connection
@@ -100,9 +110,9 @@ final class Wrappers {
         try {
             String reported = metaData.getURL();
             String owner = DriverManager.getDriver(reported).getClass().getName();
-            return poolUrl.isEmpty()
-                    ? !libraryOf(owner).equals(libraryOf(nameOf(connection)))
-                    : !DriverManager.getDriver(poolUrl).acceptsURL(reported);
+            Driver opener = driverOf(poolUrl);
+            return !libraryOf(owner).equals(libraryOf(nameOf(connection)))
+                    && (opener == null || !opener.acceptsURL(reported));
         } catch (SQLException | RuntimeException e) {
             return false; // some drivers report no URL, or one that no driver accepts
         }

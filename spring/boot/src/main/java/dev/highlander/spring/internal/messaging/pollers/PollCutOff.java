@@ -70,7 +70,9 @@ final class PollCutOff {
     void prepare() {
         term = Term.current();
         key = term.map(each -> each.key().toString()).orElse("");
-        present = isAllowed && hasPoller ? HandlerCutOff.prepare(true, () -> {}, () -> {}) : HandlerCutOff.onlyWatch();
+        present = isAllowed && hasPoller
+                ? HandlerCutOff.prepare(true, () -> {}, PollCutOff::leaveIfCommitIsRefused)
+                : HandlerCutOff.onlyWatch();
         if (present.isPossible()) {
             channelGuards.removeIf(PollCutOff::succeeds);
         }
@@ -112,12 +114,12 @@ final class PollCutOff {
                     t);
             return null;
         } finally {
+            OF_THREAD.remove();
             cover.close();
         }
     }
 
     /** Fails the poll inside its transaction, so that this does not commit. */
-    @SuppressWarnings("NullAway") // a holder has no message at first either
     private @Nullable Object failIfCutOff(Poll poll, MethodInvocation call) throws Throwable {
         refuseIfCutOff();
         if (poll.endpoint instanceof SourcePollingChannelAdapter && isOverdue()) {
@@ -133,14 +135,18 @@ final class PollCutOff {
             poll.keepIfOverdue();
             throw t;
         } finally {
-            OF_THREAD.remove();
+            poll.isFlowOver = true;
             if (present.keepsCurrentMessage()) {
-                poll.mark().ifPresent(this::giveBack);
-                // Without its message, the end of a transaction neither deletes nor moves the item.
-                TransactionSynchronizationManager.getResourceMap().values().stream()
-                        .filter(IntegrationResourceHolder.class::isInstance)
-                        .forEach(holder -> ((IntegrationResourceHolder) holder).setMessage(null));
+                poll.leaveMessage();
             }
+        }
+    }
+
+    /** The fence of transactions can refuse a poll after its flow is over. */
+    private static void leaveIfCommitIsRefused() {
+        Poll poll = OF_THREAD.get();
+        if (poll != null && poll.isFlowOver) {
+            poll.leaveMessage();
         }
     }
 
@@ -172,6 +178,7 @@ final class PollCutOff {
     private final class Poll {
         private final AbstractEndpoint endpoint;
         private @Nullable Message<?> received;
+        private boolean isFlowOver;
 
         Poll(AbstractEndpoint endpoint) {
             this.endpoint = endpoint;
@@ -179,7 +186,8 @@ final class PollCutOff {
 
         /** Leaves the message to the next holder if that may be running and is certain to get it. Returns whether both are so. */
         boolean keepIfOverdue() {
-            boolean isRepeated = isOverdue()
+            boolean isRepeated = !isFlowOver
+                    && isOverdue()
                     && received != null
                     && endpoint instanceof SourcePollingChannelAdapter sender
                     && Redelivery.followsRollback(sender, received);
@@ -189,10 +197,16 @@ final class PollCutOff {
             return isRepeated;
         }
 
-        Optional<FileMark> mark() {
-            return received != null && endpoint instanceof SourcePollingChannelAdapter sender
-                    ? Sources.markOf(sender, received)
-                    : Optional.empty();
+        @SuppressWarnings("NullAway") // a holder has no message at first either
+        void leaveMessage() {
+            if (received != null && endpoint instanceof SourcePollingChannelAdapter sender) {
+                Sources.markOf(sender, received).ifPresent(PollCutOff.this::giveBack);
+                received = null;
+            }
+            // Without its message, the end of a transaction neither deletes nor moves the item.
+            TransactionSynchronizationManager.getResourceMap().values().stream()
+                    .filter(IntegrationResourceHolder.class::isInstance)
+                    .forEach(holder -> ((IntegrationResourceHolder) holder).setMessage(null));
         }
     }
 
@@ -227,7 +241,7 @@ final class PollCutOff {
         Runnable reset = () -> {
             try {
                 if (mayRollBack) {
-                    present.limitConnections(RESET_NANOS);
+                    present.limitConnections(isOverdue() ? 0 : RESET_NANOS);
                 }
                 mark.removal().run();
             } catch (RuntimeException e) {

@@ -1,6 +1,5 @@
 package dev.highlander;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -15,6 +14,7 @@ import dev.highlander.supervisor.Exit;
 import dev.highlander.supervisor.StopReason;
 import dev.highlander.testkit.FakeLocks;
 import dev.highlander.time.Time;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** A thread finds its term without a search, unless an application's own child says that it owns that thread. */
-class ThreadsOfChildrenTest {
+class TermOfThreadTest {
     private final FakeLocks locks =
             FakeLocks.withLease(Time.system(), Lease.DEFAULT).automatic();
     private final Highlander node = Highlander.with(locks);
@@ -53,6 +53,19 @@ class ThreadsOfChildrenTest {
         assertThat(OwnedThreads.markOf(Thread.currentThread())).isNull();
         assertThat(Term.current()).isEmpty();
         done.countDown();
+    }
+
+    @Test
+    void a_thread_factory_sees_the_term_before_the_task_begins() throws Exception {
+        CompletableFuture<Optional<Term>> seen = new CompletableFuture<>();
+
+        node.start(node.task("relay", term -> new CountDownLatch(1).await())
+                .threads(task -> new Thread(() -> {
+                    seen.complete(Term.current());
+                    task.run();
+                })));
+
+        assertThat(seen.get(2, TimeUnit.MINUTES)).isPresent();
     }
 
     @Test
