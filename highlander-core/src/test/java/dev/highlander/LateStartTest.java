@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
@@ -29,8 +30,8 @@ class LateStartTest {
     private final AtomicInteger withdrawn = new AtomicInteger();
     private final JvmHalt halts = new JvmHalt() {
         @Override
-        public Runnable prepare(String why, Predicate<Thread> isStuck) {
-            return () -> {};
+        public Consumer<String> prepare(Predicate<Thread> isStuck) {
+            return why -> {};
         }
 
         @Override

@@ -31,6 +31,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -273,8 +274,8 @@ class SingletonRunnerTest {
         Singleton singleton = Highlander.with(locks)
                 .halt(new JvmHalt() {
                     @Override
-                    public Runnable prepare(String why, Predicate<Thread> isStuck) {
-                        return prepared::countDown;
+                    public Consumer<String> prepare(Predicate<Thread> isStuck) {
+                        return why -> prepared.countDown();
                     }
 
                     @Override

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.logging.LogManager;
 import org.junit.jupiter.api.Tag;
@@ -80,8 +81,8 @@ class ThreadDumpTest {
         }
 
         @Override
-        public Runnable prepare(String why, Predicate<Thread> isStuck) {
-            return JvmHalt.real().prepare(why, isStuck);
+        public Consumer<String> prepare(Predicate<Thread> isStuck) {
+            return JvmHalt.real().prepare(isStuck);
         }
 
         @Override

@@ -20,6 +20,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** A singleton on fake locks, under a clock that is turned by hand. */
@@ -208,8 +209,8 @@ final class Stage {
         }
 
         @Override
-        public Runnable prepare(String why, Predicate<Thread> isStuck) {
-            return () -> prepared.add(why);
+        public Consumer<String> prepare(Predicate<Thread> isStuck) {
+            return why -> prepared.add(why);
         }
 
         @Override

@@ -3,6 +3,7 @@ package dev.highlander;
 import dev.highlander.internal.node.OpenSingletons;
 import dev.highlander.internal.singleton.JvmHalt;
 import dev.highlander.lock.Locks;
+import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 import java.util.function.Predicate;
 
@@ -14,8 +15,8 @@ public final class SimHighlander {
     public static Highlander with(Locks locks, DoubleSupplier random, Runnable halt) {
         return Highlander.with(locks).withoutShutdownHook().random(random).halt(new JvmHalt() {
             @Override
-            public Runnable prepare(String why, Predicate<Thread> isStuck) {
-                return () -> {};
+            public Consumer<String> prepare(Predicate<Thread> isStuck) {
+                return why -> {};
             }
 
             @Override

@@ -4,6 +4,7 @@ import dev.highlander.WhenStuck;
 import dev.highlander.internal.supervisor.RunningCommands;
 import dev.highlander.internal.thread.Daemons;
 import dev.highlander.internal.thread.ThreadDump;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** Kills the commands of this JVM and halts it, without shutdown hooks. Tests replace it. */
@@ -11,8 +12,8 @@ public interface JvmHalt {
     /** How long a halt waits for the search for descendants. With the last signals, it is at most 500 ms late. */
     long SEARCH_MILLIS = 400;
 
-    /** Begins to collect the stacks of the stuck threads. The result announces the halt with a thread dump. Neither call blocks. */
-    Runnable prepare(String why, Predicate<Thread> isStuck);
+    /** Begins to collect the stacks of the stuck threads. The result prints the reason for a halt, and a thread dump. Neither call blocks. */
+    Consumer<String> prepare(Predicate<Thread> isStuck);
 
     /** Begins to halt; returns at once, since a halt can take long and other children still have to be stopped. */
     void now();
@@ -29,11 +30,10 @@ public interface JvmHalt {
     static JvmHalt real() {
         return new JvmHalt() {
             @Override
-            public Runnable prepare(String why, Predicate<Thread> isStuck) {
+            public Consumer<String> prepare(Predicate<Thread> isStuck) {
                 ThreadDump dump = new ThreadDump(isStuck);
                 startIfPossible("highlander-stuck-stacks", dump::collect);
-                Runnable print = () -> printThreads(why, dump);
-                return () -> startIfPossible("highlander-thread-dump", print);
+                return why -> startIfPossible("highlander-thread-dump", new Announcement(why, dump));
             }
 
             @Override
@@ -85,8 +85,12 @@ public interface JvmHalt {
         }
     }
 
-    private static void printThreads(String why, ThreadDump dump) {
-        System.err.println("Highlander is about to halt this JVM: " + why);
-        dump.print(System.err);
+    /** Not a lambda, because linking one takes milliseconds, just before the halt. */
+    record Announcement(String why, ThreadDump dump) implements Runnable {
+        @Override
+        public void run() {
+            System.err.println("Highlander is about to halt this JVM: " + why);
+            dump.print(System.err);
+        }
     }
 }

@@ -53,7 +53,10 @@ public final class SingletonRunner implements Child, OwnedThreads.Marking, HintE
      * @param outerScope the place of a wrapped singleton under its supervisor
      */
     public record Settings(
-            SingletonMachine.Policy policy, JvmHalt halt, boolean isFreedByRestart, @Nullable TreeScope outerScope) {}
+            SingletonMachine.Policy policy,
+            JvmHalt halt,
+            boolean isFreedByRestart,
+            @Nullable TreeScope outerScope) {}
 
     private final SingletonView view;
     private final Time time;
@@ -367,7 +370,10 @@ public final class SingletonRunner implements Child, OwnedThreads.Marking, HintE
             withChild(present -> present.kill(kill.why()));
             if (machine.isLosing()) {
                 long at = StopRules.survivesKillAt(time.nanos(), machine.wakeAt(view.deadBy()));
-                decisions.at(at, () -> NestedStops.afterKill(nesting));
+                decisions.at(at, () -> {
+                    NestedStops.afterKill(nesting);
+                    stuckChild.afterKill();
+                });
             }
         } else if (action instanceof Action.CutOffChild cut) {
             view.term().ifPresent(term -> term.cutOff.begin(cut.haltAt()));

@@ -7,6 +7,7 @@ import dev.highlander.internal.supervisor.StopFailedException;
 import dev.highlander.time.Agenda;
 import dev.highlander.time.Time;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,7 @@ final class StuckChild {
     private final Time time;
     private long killCommandsAt = Long.MAX_VALUE;
     private long stopBeganAt;
+    private @Nullable Consumer<String> dump;
     private @Nullable Runnable announcement;
 
     /** {@code lastCallAt} is {@link SingletonMachine#killCommandsAt}: a moment shortly before the halt, as seen from a given time. */
@@ -39,7 +41,23 @@ final class StuckChild {
 
     void stopBegins() {
         stopBeganAt = time.nanos();
+        dump = null;
         announcement = null;
+    }
+
+    /** Collects the stacks of a child that has survived its kill, if a halt is ahead. It may count as stuck only 0.4 s before that. */
+    void afterKill() {
+        ChildUnderTerm killed = view.child;
+        if (killed != null && !killed.hasEnded() && lastCallAt.applyAsLong(time.nanos()) != Long.MAX_VALUE) {
+            var unused = preparedDump(killed);
+        }
+    }
+
+    private Consumer<String> preparedDump(@Nullable ChildUnderTerm stuck) {
+        if (dump == null) {
+            dump = halt.prepare(thread -> stuck != null && stuck.owns(thread));
+        }
+        return dump;
     }
 
     /** Sets the timer that kills the commands of this JVM ahead of a halt. */
@@ -102,7 +120,8 @@ final class StuckChild {
         listener.stuck(report);
         if (fate == Fate.JVM_HALTS) {
             String why = listener.describeHalt(report);
-            announcement = halt.prepare(why, thread -> present != null && present.owns(thread));
+            Consumer<String> prepared = preparedDump(present);
+            announcement = () -> prepared.accept(why);
             announceShortlyBeforeHalt(present);
         }
     }

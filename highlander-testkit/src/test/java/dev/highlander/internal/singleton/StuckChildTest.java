@@ -18,6 +18,7 @@ import dev.highlander.time.Agenda;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -69,9 +70,19 @@ class StuckChildTest {
     }
 
     @Test
+    void the_stacks_are_collected_once_and_as_soon_as_the_child_has_survived_its_kill() {
+        stuck.afterKill();
+        stuck.report(Fate.JVM_HALTS, calm);
+        time.advance(ofSeconds(2));
+
+        assertThat(steps).containsExactly("collect", "JVM_HALTS", "dump");
+    }
+
+    @Test
     void a_child_that_ends_at_the_last_moment_spares_the_commands_and_the_jvm() {
         stuck.watchCommands();
         view.child.ended(Exit.stopped());
+        stuck.afterKill();
 
         time.advance(ofSeconds(2));
         stuck.halt(null, calm);
@@ -129,9 +140,9 @@ class StuckChildTest {
         }
 
         @Override
-        public Runnable prepare(String why, Predicate<Thread> isStuck) {
+        public Consumer<String> prepare(Predicate<Thread> isStuck) {
             steps.add("collect");
-            return () -> steps.add(why);
+            return why -> steps.add(why);
         }
 
         @Override
