@@ -4,7 +4,9 @@ import static dev.highlander.jdbc.internal.connection.Getters.LENIENT;
 
 import dev.highlander.jdbc.internal.connection.Abort;
 import dev.highlander.jdbc.internal.connection.PoolSettings;
+import java.lang.reflect.Method;
 import java.sql.Connection;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -36,15 +38,14 @@ public enum KnownPool {
 
     /** Names a class that {@code pool} calls on a borrower's thread, and that is not of the pool's library. */
     Optional<String> hookIn(DataSource pool) {
-        Stream<String> hooks =
-                switch (this) {
-                    case TOMCAT ->
-                        Stream.of(interceptors(pool), classesOf(pool, "getValidator"), wrapperBelow(pool))
-                                .flatMap(each -> each);
-                    case DBCP -> classesOf(pool, "getConnectionFactoryClassName");
-                    case C3P0 -> classesOf(pool, "getConnectionCustomizerClassName", "getConnectionTesterClassName");
-                    case HIKARI, UNPOOLED -> Stream.empty();
-                };
+        Stream<String> hooks = switch (this) {
+            case TOMCAT ->
+                Stream.of(interceptors(pool), classesOf(pool, "getValidator"), wrapperBelow(pool))
+                        .flatMap(each -> each);
+            case DBCP -> classesOf(pool, "getConnectionFactoryClassName");
+            case C3P0 -> classesOf(pool, "getConnectionCustomizerClassName", "getConnectionTesterClassName");
+            case HIKARI, UNPOOLED -> Stream.empty();
+        };
         return hooks.filter(name -> !name.matches("(org\\.apache\\.(tomcat|commons\\.dbcp2)|com\\.mchange)\\..*"))
                 .findFirst();
     }
@@ -70,14 +71,27 @@ public enum KnownPool {
                 .filter(name -> !name.isEmpty());
     }
 
-    /** Returns the connection directly below the pool's {@code handle}. In two pools, {@code unwrap} returns another one. */
+    /** Returns the connection directly below the pool's {@code handle}. In three pools, {@code unwrap} returns another one. */
     Connection below(Connection handle) {
-        Object below =
-                switch (this) {
-                    case TOMCAT -> LENIENT.value(handle, "getConnection");
-                    case DBCP -> LENIENT.value(handle, "getInnermostDelegateInternal");
-                    case HIKARI, C3P0, UNPOOLED -> Abort.driverOf(handle);
-                };
+        Object below = switch (this) {
+            case TOMCAT -> LENIENT.value(handle, "getConnection");
+            case DBCP -> LENIENT.value(handle, "getInnermostDelegateInternal");
+            case C3P0 -> rawConnectionOf(handle);
+            case HIKARI, UNPOOLED -> Abort.driverOf(handle);
+        };
         return below instanceof Connection connection ? connection : handle;
+    }
+
+    /** c3p0 shows that connection only to a method that it calls itself, so this passes a method that returns its argument. */
+    private static Object rawConnectionOf(Connection handle) {
+        try {
+            Class<?> type = handle.getClass();
+            Method identity = Objects.class.getMethod("requireNonNull", Object.class);
+            Object[] arguments = {type.getField("RAW_CONNECTION").get(null)};
+            return type.getMethod("rawConnectionOperation", Method.class, Object.class, Object[].class)
+                    .invoke(handle, identity, null, arguments);
+        } catch (ReflectiveOperationException e) {
+            return Abort.driverOf(handle);
+        }
     }
 }
