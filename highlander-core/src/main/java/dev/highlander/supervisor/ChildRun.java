@@ -298,8 +298,9 @@ public final class ChildRun {
         AtomicReference<@Nullable CompletionStage<Exit>> ended = new AtomicReference<>();
         listen("ended()", () -> ended.set(Objects.requireNonNull(started.ended(), "no stage")));
         listen("stuck()", () -> started.stuck().whenComplete((ok, broken) -> tell("stuck()", broken, listener::stuck)));
-        listen("started()", () -> started.started()
-                .whenComplete((ok, broken) -> tell("started()", broken, listener::started)));
+        listen(
+                "started()",
+                () -> started.started().whenComplete((ok, broken) -> tell("started()", broken, listener::started)));
         CompletionStage<Exit> end = ended.get();
         if (end != null) { // last, so that a child that has already ended reports its start first
             listen(

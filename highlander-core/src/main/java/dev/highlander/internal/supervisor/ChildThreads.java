@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
  * are daemon threads with the child's context class loader. Agendas run none of the child's code, so they come from the
  * wrapped clock.
  */
-public record ChildThreads(Time time, @Nullable ThreadFactory factory, @Nullable ClassLoader loader) implements Time {
+public record ChildThreads(
+        Time time,
+        @Nullable ThreadFactory factory,
+        @Nullable ClassLoader loader) implements Time {
 
     /** Returns the clock of a child. A child without a factory of its own uses the factory of its tree. */
     public static Time of(Time time, @Nullable ThreadFactory factory, @Nullable ClassLoader loader) {

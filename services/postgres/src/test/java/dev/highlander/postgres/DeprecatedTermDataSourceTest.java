@@ -60,13 +60,15 @@ final class DeprecatedTermDataSourceTest {
     /** Its child waits for the server's answer. */
     private void awaitWait(String node) throws InterruptedException {
         assertThat(next()).isInstanceOf(Term.class);
-        await("a statement that runs").atMost(Nodes.TIMEOUT).until(() -> running(node)
-                .equals("1"));
+        await("a statement that runs")
+                .atMost(Nodes.TIMEOUT)
+                .until(() -> running(node).equals("1"));
     }
 
     private void awaitCancel(String node) {
-        await("the end of the statement").atMost(Nodes.TIMEOUT).until(() -> running(node)
-                .equals("0"));
+        await("the end of the statement")
+                .atMost(Nodes.TIMEOUT)
+                .until(() -> running(node).equals("0"));
     }
 
     private String running(String node) throws SQLException {

@@ -489,9 +489,11 @@ class FrozenServerTest {
             } else {
                 return;
             }
-            await().atMost(TIMEOUT).until(() -> Thread.getAllStackTraces().entrySet().stream()
-                    .filter(each -> each.getKey().getName().matches(thread))
-                    .anyMatch(each -> Arrays.toString(each.getValue()).matches(".*NioSocketImpl.*[cC]ancel.*")));
+            await().atMost(TIMEOUT)
+                    .until(() -> Thread.getAllStackTraces().entrySet().stream()
+                            .filter(each -> each.getKey().getName().matches(thread))
+                            .anyMatch(
+                                    each -> Arrays.toString(each.getValue()).matches(".*NioSocketImpl.*[cC]ancel.*")));
         }
 
         /** A detached call runs under the name of its caller. */

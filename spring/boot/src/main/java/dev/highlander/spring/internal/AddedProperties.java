@@ -70,7 +70,10 @@ public record AddedProperties(
      *     failover. Each failover must then break all connections, or two copies may run.
      * @param schema Schema of the tables in which keys are kept on a SQL database. By default, where the data source finds them.
      */
-    public record Jdbc(boolean notReplicated, boolean portable, @Nullable String schema) {}
+    public record Jdbc(
+            boolean notReplicated,
+            boolean portable,
+            @Nullable String schema) {}
 
     /**
      * Settings of Redis.

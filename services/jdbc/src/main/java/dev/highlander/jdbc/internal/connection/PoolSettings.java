@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param url its own URL, or else that of {@code inner}
  * @param inner the settings of the data source that it wraps; null if it has a URL of its own
  */
-public record PoolSettings(DataSource source, String url, @Nullable PoolSettings inner) {
+public record PoolSettings(
+        DataSource source, String url, @Nullable PoolSettings inner) {
     static final String HIKARI = "com.zaxxer.hikari.HikariDataSource";
     static final String TOMCAT = "org.apache.tomcat.jdbc.pool.DataSource";
 
@@ -50,7 +51,10 @@ public record PoolSettings(DataSource source, String url, @Nullable PoolSettings
      *
      * @param properties a copy, whose values need not be strings
      */
-    public record LogIn(Properties properties, @Nullable String user, @Nullable String password) {
+    public record LogIn(
+            Properties properties,
+            @Nullable String user,
+            @Nullable String password) {
         /** Leaves out the secrets. */
         @Override
         public String toString() {

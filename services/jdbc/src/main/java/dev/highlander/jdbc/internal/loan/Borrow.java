@@ -84,7 +84,7 @@ final class Borrow {
     }
 
     private <T> T detach(Work<T> work, Consumer<T> late) throws SQLException {
-        return DetachedCall.run(scope.term.key(), work, () -> scope.refuses() ? scope.refusal() : null, late);
+        return DetachedCall.runBriefly(scope.keyName, work, () -> scope.refuses() ? scope.refusal() : null, late);
     }
 
     private Connection run(Work<Connection> request) throws SQLException {

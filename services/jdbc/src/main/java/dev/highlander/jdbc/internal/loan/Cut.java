@@ -103,15 +103,14 @@ final class Cut {
     }
 
     SQLException exception(@Nullable SQLException cause) {
-        String why =
-                switch (reason) {
-                    case OUTAGE ->
-                        "its call got no answer during an outage of the database. The run under the key " + key
-                                + " goes on, and may take a new connection.";
-                    case STOPPED -> "the work under the key " + key + " was stopped.";
-                    case LOST, OVERDUE ->
-                        "this node no longer holds the key " + key + ", and another node may start the same work.";
-                };
+        String why = switch (reason) {
+            case OUTAGE ->
+                "its call got no answer during an outage of the database. The run under the key " + key
+                        + " goes on, and may take a new connection.";
+            case STOPPED -> "the work under the key " + key + " was stopped.";
+            case LOST, OVERDUE ->
+                "this node no longer holds the key " + key + ", and another node may start the same work.";
+        };
         return new Ended(why, cause);
     }
 

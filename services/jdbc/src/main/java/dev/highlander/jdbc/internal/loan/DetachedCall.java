@@ -1,7 +1,6 @@
 package dev.highlander.jdbc.internal.loan;
 
 import dev.highlander.internal.thread.Daemons;
-import dev.highlander.lock.Key;
 import java.sql.SQLException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -24,18 +23,17 @@ public final class DetachedCall<T> implements Runnable {
     /** How often a caller checks whether to give up. */
     private static final long LOOK_MILLIS = 10;
 
-    private static final String IDLE = "highlander-jdbc-call";
+    /** On a single processor, a spinning caller would only keep its worker waiting. */
+    private static final long SPIN_NANOS = Runtime.getRuntime().availableProcessors() > 1 ? 50_000 : 0;
 
     /** How long an idle thread lives. It is short, because that thread keeps an undeployed web application in memory. */
     static final long IDLE_MILLIS = 1_000;
 
-    static final ExecutorService THREADS = new ThreadPoolExecutor(
-            0,
-            Integer.MAX_VALUE,
-            IDLE_MILLIS,
-            TimeUnit.MILLISECONDS,
-            new SynchronousQueue<>(),
-            work -> Daemons.shared(IDLE, work));
+    /** For the steps of a cut, and other work for which nobody waits. */
+    static final ExecutorService THREADS = newThreads();
+
+    /** These keep the name of their last call, because renaming a thread is a system call. */
+    private static final ExecutorService WORKERS = newThreads();
 
     public interface Work<T> {
         T run() throws SQLException;
@@ -55,11 +53,21 @@ public final class DetachedCall<T> implements Runnable {
     @GuardedBy("this")
     private boolean interrupted;
 
-    private DetachedCall(Key key, Work<T> work, Consumer<T> late) {
+    private DetachedCall(String key, Work<T> work, Consumer<T> late) {
         String name = caller.getName();
-        this.threadName = name.contains(key.toString()) ? name : (name + " for " + key).strip();
+        this.threadName = name.contains(key) ? name : (name + " for " + key).strip();
         this.work = work;
         this.late = late;
+    }
+
+    private static ExecutorService newThreads() {
+        return new ThreadPoolExecutor(
+                0,
+                Integer.MAX_VALUE,
+                IDLE_MILLIS,
+                TimeUnit.MILLISECONDS,
+                new SynchronousQueue<>(),
+                work -> Daemons.shared("highlander-jdbc-call", work));
     }
 
     /**
@@ -69,10 +77,22 @@ public final class DetachedCall<T> implements Runnable {
      * @param giveUp returns the exception with which the wait ends, or null to go on waiting
      * @param late gets a result that comes after the wait has ended
      */
-    static <T> T run(Key key, Work<T> work, Supplier<@Nullable SQLException> giveUp, Consumer<T> late)
+    static <T> T run(String key, Work<T> work, Supplier<@Nullable SQLException> giveUp, Consumer<T> late)
             throws SQLException {
         DetachedCall<T> call = new DetachedCall<>(key, work, late);
-        THREADS.execute(call);
+        WORKERS.execute(call);
+        return call.await(giveUp);
+    }
+
+    /** Like {@link #run}, for work that usually takes less time than waking a thread does. So the caller spins before it sleeps. */
+    static <T> T runBriefly(String key, Work<T> work, Supplier<@Nullable SQLException> giveUp, Consumer<T> late)
+            throws SQLException {
+        DetachedCall<T> call = new DetachedCall<>(key, work, late);
+        WORKERS.execute(call);
+        long end = System.nanoTime() + SPIN_NANOS;
+        while (!call.answer.isDone() && System.nanoTime() - end < 0) {
+            Thread.onSpinWait();
+        }
         return call.await(giveUp);
     }
 
@@ -126,7 +146,9 @@ public final class DetachedCall<T> implements Runnable {
     @Override
     public void run() {
         Thread thread = Thread.currentThread();
-        thread.setName(threadName);
+        if (!thread.getName().equals(threadName)) {
+            thread.setName(threadName);
+        }
         thread.setContextClassLoader(caller.getContextClassLoader()); // the first call may load the driver
         begin(thread);
         try {
@@ -139,7 +161,6 @@ public final class DetachedCall<T> implements Runnable {
         } finally {
             end();
             thread.setContextClassLoader(null);
-            thread.setName(IDLE);
         }
     }
 

@@ -10,6 +10,7 @@ import java.sql.Statement;
 import java.util.EnumSet;
 import java.util.IdentityHashMap;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** What {@link JdbcProxy} needs to know about a method. The methods of JDBC are classified once. */
 final class JdbcMethod {
@@ -41,6 +42,7 @@ final class JdbcMethod {
 
     final String name;
     final Kind kind;
+    final @Nullable ColumnGetter getter;
     final Set<KnownDriver> localIn = EnumSet.noneOf(KnownDriver.class);
     final boolean usesStatementCache;
 
@@ -65,6 +67,7 @@ final class JdbcMethod {
         boolean isStandard = declaring.getPackageName().equals("java.sql");
         name = method.getName();
         kind = kindOf(method);
+        getter = ColumnGetter.of(method);
         boolean closes = name.equals("close");
         for (KnownDriver driver : KnownDriver.values()) {
             if (isStandard && kind == Kind.CALL && (closes || declaring != ResultSet.class) && driver.isLocal(name)) {

@@ -3,7 +3,6 @@ package dev.highlander.jdbc.internal.loan;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
-import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -11,11 +10,8 @@ import java.sql.ResultSet;
 import java.sql.SQLClientInfoException;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.Comparator;
-import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,25 +21,11 @@ import org.jspecify.annotations.Nullable;
 final class JdbcProxy implements InvocationHandler {
     private static final Object[] NO_ARGUMENTS = {};
 
-    /**
-     * All public interfaces of a class. A proxy needs them, because applications cast to their driver's interfaces. Those of JDBC come
-     * first, so that a method which a driver declares again still arrives as that of JDBC.
-     */
-    private static final ClassValue<Class<?>[]> INTERFACES = new ClassValue<>() {
-        @Override
-        protected Class<?>[] computeValue(Class<?> type) {
-            Set<Class<?>> all = new LinkedHashSet<>();
-            for (Class<?> each = type; each != null; each = each.getSuperclass()) {
-                collect(each, all);
-            }
-            return all.stream()
-                    .sorted(Comparator.comparing(each -> !each.getPackageName().equals("java.sql")))
-                    .toArray(Class<?>[]::new);
-        }
-    };
-
     private final TiedConnection owner;
     private final Object target;
+
+    /** The target, if it is a result set. */
+    private final @Nullable ResultSet rows;
 
     /** The proxy that returned this one. */
     private final @Nullable Object parent;
@@ -59,13 +41,14 @@ final class JdbcProxy implements InvocationHandler {
     private JdbcProxy(TiedConnection owner, Object target, @Nullable Object parent, @Nullable String sql) {
         this.owner = owner;
         this.target = target;
+        this.rows = target instanceof ResultSet result ? result : null;
         this.parent = parent;
         this.sql = sql;
         this.size = new RequestSize(sql);
     }
 
     static Connection of(TiedConnection owner, Connection target) {
-        return (Connection) new JdbcProxy(owner, target, null, null).as(Connection.class);
+        return (Connection) Proxies.of(target, Connection.class, new JdbcProxy(owner, target, null, null));
     }
 
     /** Returns the owner of {@code connection}, if the connection is such a proxy and is still tied to a term. */
@@ -78,30 +61,20 @@ final class JdbcProxy implements InvocationHandler {
         return any instanceof Proxy && Proxy.getInvocationHandler(any) instanceof JdbcProxy handler ? handler : null;
     }
 
-    private static void collect(Class<?> type, Set<Class<?>> interfaces) {
-        for (Class<?> each : type.getInterfaces()) {
-            if (Modifier.isPublic(each.getModifiers()) && each.getModule().isExported(each.getPackageName())) {
-                interfaces.add(each);
-            }
-            collect(each, interfaces);
-        }
-    }
-
-    /** Returns a proxy with all interfaces of the target, or else with {@code type} alone. */
-    private Object as(Class<?> type) {
-        try {
-            return Proxy.newProxyInstance(target.getClass().getClassLoader(), INTERFACES.get(target.getClass()), this);
-        } catch (IllegalArgumentException | LinkageError e) {
-            // An interface is sealed, conflicts with another, or needs a missing class.
-            return Proxy.newProxyInstance(JdbcProxy.class.getClassLoader(), new Class<?>[] {type}, this);
-        }
-    }
-
     @Override
     public @Nullable Object invoke(Object self, Method method, @Nullable Object @Nullable [] arguments)
             throws SQLException {
+        JdbcMethod known = JdbcMethod.of(method);
+        if (rows != null && !owner.isCut()) { // the short way for each row and column
+            if (known.getter != null && arguments != null && arguments[0] instanceof Integer column) {
+                return known.getter.read(rows, column);
+            }
+            if (known.kind == JdbcMethod.Kind.NEXT_ROW && !fetches(rows)) {
+                return rows.next();
+            }
+        }
         try {
-            return answer(self, method, JdbcMethod.of(method), arguments == null ? NO_ARGUMENTS : arguments);
+            return answer(self, method, known, arguments == null ? NO_ARGUMENTS : arguments);
         } catch (SQLException e) {
             // This method declares only a subclass, so its caller would get an UndeclaredThrowableException.
             throw method.getName().equals("setClientInfo") && !(e instanceof SQLClientInfoException)
@@ -137,12 +110,8 @@ final class JdbcProxy implements InvocationHandler {
 
     private @Nullable Object passOn(Method method, JdbcMethod known, @Nullable Object[] arguments) throws SQLException {
         switch (known.kind) {
-            case CALL -> {
+            case CALL, NEXT_ROW -> {
                 return callThroughOwner(method, known, arguments);
-            }
-            case NEXT_ROW -> {
-                ResultSet rows = (ResultSet) target;
-                return fetches(rows) ? callThroughOwner(method, known, arguments) : (Object) rows.next();
             }
             case UNWRAP -> {
                 return unwrap(method, arguments);
@@ -257,6 +226,6 @@ final class JdbcProxy implements InvocationHandler {
         if (type == Statement.class && parent instanceof Statement) {
             return parent;
         }
-        return new JdbcProxy(owner, result, self, parent == null ? textIn(arguments) : null).as(type);
+        return Proxies.of(result, type, new JdbcProxy(owner, result, self, parent == null ? textIn(arguments) : null));
     }
 }

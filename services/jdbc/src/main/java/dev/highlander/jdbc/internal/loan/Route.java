@@ -30,16 +30,15 @@ record Route(Detached detached, @Nullable KnownDriver driver) {
      * the abort wait. The abort of MariaDB's driver first logs in to the silent server, and that of H2 does nothing.
      */
     static Route of(KnownPool pool, KnownDriver driver) {
-        Detached detached =
-                switch (pool) {
-                    case HIKARI ->
-                        switch (driver) {
-                            case POSTGRES, MYSQL -> Detached.UNABORTABLE;
-                            case MARIADB, H2 -> Detached.REMOTE;
-                        };
-                    case TOMCAT, DBCP, UNPOOLED -> Detached.REMOTE;
-                    case C3P0 -> Detached.REMOTE_OR_CACHED;
+        Detached detached = switch (pool) {
+            case HIKARI ->
+                switch (driver) {
+                    case POSTGRES, MYSQL -> Detached.UNABORTABLE;
+                    case MARIADB, H2 -> Detached.REMOTE;
                 };
+            case TOMCAT, DBCP, UNPOOLED -> Detached.REMOTE;
+            case C3P0 -> Detached.REMOTE_OR_CACHED;
+        };
         return new Route(detached, driver);
     }
 

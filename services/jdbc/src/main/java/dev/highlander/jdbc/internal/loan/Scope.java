@@ -15,11 +15,13 @@ abstract class Scope {
     static final System.Logger LOG = System.getLogger("dev.highlander.postgres");
 
     final Term term;
+    final String keyName;
     final Set<Loan> loans = ConcurrentHashMap.newKeySet();
     final @Nullable TermFence fence;
 
     Scope(Term term) {
         this.term = term;
+        this.keyName = term.key().toString();
         this.fence = TermFence.of(term).orElse(null);
     }
 

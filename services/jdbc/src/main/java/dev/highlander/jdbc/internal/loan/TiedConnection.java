@@ -145,7 +145,9 @@ final class TiedConnection {
 
     /** Not later, because a waiting call may hold the driver's locks. Not earlier, because that would make a lazy data source connect. */
     private void noteUrl() {
-        if (url == null && scope.needsUrl()) {
+        if (url == null
+                && scope.needsUrl()
+                && route.driver() != KnownDriver.POSTGRES) { // that driver takes no lock for it
             url = url();
         }
     }
@@ -224,7 +226,7 @@ final class TiedConnection {
     }
 
     private Optional<Object> detach(Work<Optional<Object>> work) throws SQLException {
-        return DetachedCall.run(scope.term.key(), work, this::giveUp, late -> {});
+        return DetachedCall.run(scope.keyName, work, this::giveUp, late -> {});
     }
 
     private @Nullable SQLException giveUp() {
@@ -248,9 +250,10 @@ final class TiedConnection {
     String url() {
         try {
             String known = url;
+            Connection asked = route.driver() == null ? handle : Objects.requireNonNullElse(borrowed.driver(), handle);
             return known != null
                     ? known
-                    : Objects.requireNonNullElse(handle.getMetaData().getURL(), "");
+                    : Objects.requireNonNullElse(asked.getMetaData().getURL(), "");
         } catch (SQLException | RuntimeException e) {
             Scope.LOG.log(
                     Level.DEBUG,

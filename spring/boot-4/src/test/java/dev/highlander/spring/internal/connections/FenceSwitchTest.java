@@ -27,10 +27,12 @@ class FenceSwitchTest {
 
     @Test
     void it_is_refused_without_the_proxies() {
-        application.withPropertyValues("highlander.abort-connections=false").run(context -> assertThat(context)
-                .getFailure()
-                .rootCause()
-                .hasFieldOrPropertyWithValue("name", "highlander.fence-transactions"));
+        application
+                .withPropertyValues("highlander.abort-connections=false")
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .rootCause()
+                        .hasFieldOrPropertyWithValue("name", "highlander.fence-transactions"));
     }
 
     @Test

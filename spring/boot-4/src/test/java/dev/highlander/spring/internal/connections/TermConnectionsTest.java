@@ -204,9 +204,10 @@ class TermConnectionsTest {
 
     @Test
     void a_property_leaves_all_data_sources_alone() {
-        application().withPropertyValues("highlander.abort-connections=false").run(context -> assertThat(
-                        AopUtils.isAopProxy(context.getBean(DataSource.class)))
-                .isFalse());
+        application()
+                .withPropertyValues("highlander.abort-connections=false")
+                .run(context -> assertThat(AopUtils.isAopProxy(context.getBean(DataSource.class)))
+                        .isFalse());
     }
 
     private static Object next(BlockingQueue<Object> seen) throws InterruptedException {
