@@ -11,6 +11,7 @@ import java.sql.SQLNonTransientConnectionException;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import javax.sql.PooledConnection;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -131,13 +132,11 @@ final class Cut {
         Connection handle = borrowed.handle();
         try {
             handle.createStatement().close();
-            // The connection has survived, as on H2 or MariaDB, and Tomcat's pool would lend it out in the middle of
-            // its transaction.
-            if (!handle.getAutoCommit()) {
+            // The connection has survived, as on H2 or MariaDB. Tomcat's pool would lend it out in the middle of its transaction.
+            if (handle instanceof PooledConnection ofTomcat && !handle.getAutoCommit()) {
                 handle.rollback();
+                ofTomcat.getConnection().close();
             }
-            Abort.closeQuietly(borrowed.isWrapped() ? null : borrowed.driver());
-            handle.createStatement().close();
         } catch (SQLException | RuntimeException expected) {
             // This failure makes HikariCP evict the aborted connection. Otherwise the next user would get it.
         }
