@@ -10,16 +10,20 @@ import dev.highlander.listeners.ListenerContract.Instance;
 import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.testkit.FakeLocks;
 import java.sql.Connection;
+import java.sql.Driver;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Properties;
 import java.util.concurrent.CountDownLatch;
 import javax.sql.DataSource;
 import org.apache.commons.dbcp2.BasicDataSource;
+import org.apache.commons.dbcp2.DriverConnectionFactory;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -75,6 +79,12 @@ class PoolsInSilenceTest {
     @ValueSource(classes = {Loop.class, Poller.class})
     void so_it_does_on_a_bean_with_a_hook_if_the_application_calls_it_a_pool(Class<?> kind) {
         assertWorkEnds(org.apache.tomcat.jdbc.pool.DataSource.class, kind, Moment.BETWEEN_STATEMENTS, HookedPool.class);
+    }
+
+    /** DBCP opens another connection while it takes the aborted one back. */
+    @Test
+    void a_hook_in_dbcp_does_not_keep_a_handler_waiting_after_its_statement_is_aborted() {
+        assertWorkEnds(BasicDataSource.class, Poller.class, Moment.IN_STATEMENT, HookedDbcp.class);
     }
 
     private static List<DynamicTest> combinations(boolean ofPairs) {
@@ -156,6 +166,23 @@ class PoolsInSilenceTest {
                 }
             });
             return TermDataSource.ofPool(proxied);
+        }
+    }
+
+    static class HookedDbcp {
+        @Bean
+        @Primary
+        BasicDataSource hooked(SilentDatabase database) {
+            BasicDataSource pool = new BasicDataSource();
+            pool.setUrl(database.url + "&sslmode=disable");
+            pool.setConnectionFactoryClassName(OwnFactory.class.getName());
+            return pool;
+        }
+    }
+
+    public static class OwnFactory extends DriverConnectionFactory {
+        public OwnFactory(Driver driver, String url, Properties properties) {
+            super(driver, url, properties);
         }
     }
 

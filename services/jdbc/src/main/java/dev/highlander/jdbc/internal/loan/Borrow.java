@@ -65,7 +65,7 @@ final class Borrow {
     private Borrowed ask(Work<Connection> request) throws SQLException {
         DataSource source = Objects.requireNonNull(loan.source());
         PoolProfile profile =
-                pool == null || isSameForAllThreads || !scope.detachesCalls(pool) ? null : profileOf(source, pool);
+                pool == null || isSameForAllThreads || !scope.needsProxy(pool) ? null : profileOf(source, pool);
         boolean mayDetach = profile != null ? profile.mayDetachBorrow() : pool != null || isSameForAllThreads;
         boolean detaches = mayDetach && scope.detachesBorrow(pool);
         loan.waitsInPlace.set(!detaches);
@@ -98,7 +98,7 @@ final class Borrow {
     }
 
     private Borrowed examine(Connection handle, @Nullable PoolProfile profile) throws SQLException {
-        if (pool == null || !(scope.detachesCalls(pool) || isFenced)) {
+        if (pool == null || !(scope.needsProxy(pool) || isFenced)) {
             return new Borrowed(handle, unexaminedRoute());
         }
         Connection below = pool.below(handle);
@@ -123,7 +123,7 @@ final class Borrow {
     }
 
     private Route unexaminedRoute() {
-        return isSameForAllThreads && scope.detachesCalls(pool) ? Route.UNTESTED : Route.IN_PLACE;
+        return isSameForAllThreads && scope.needsProxy(pool) ? Route.UNTESTED : Route.IN_PLACE;
     }
 
     Connection tie(Borrowed borrowed) throws SQLException {
@@ -134,7 +134,7 @@ final class Borrow {
         }
         TiedConnection tied = JdbcProxy.owner(borrowed.handle());
         if (tied == null) {
-            tied = loan.grant(borrowed);
+            tied = loan.grant(borrowed, scope.needsProxy(pool));
         } else {
             loan.end();
         }
@@ -150,12 +150,12 @@ final class Borrow {
 
     /**
      * Only the returned connection stays tied, because the source may be a pool that shares the others among all threads. The exception
-     * is a handler's connection from a pool behind a wrapper, whose calls must remain detached.
+     * is a handler's connection from a pool behind a wrapper, which still needs its proxy.
      */
     private void endInnerLoansBeside(TiedConnection returned) {
         for (Loan each : inner) {
             TiedConnection other = Objects.requireNonNull(each.connection());
-            if (!other.equals(returned) && (scope.followsStatements() || !other.route.mayDetach())) {
+            if (!other.equals(returned) && (scope.followsStatements() || !other.needsProxy)) {
                 loan.replace(each);
             }
         }

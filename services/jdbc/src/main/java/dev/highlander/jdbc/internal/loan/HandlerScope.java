@@ -150,7 +150,7 @@ public final class HandlerScope extends Scope {
 
     /** DBCP connects to the server while it takes an aborted connection back, and c3p0 lets the abort wait for a commit. */
     @Override
-    boolean detachesCalls(@Nullable KnownPool pool) {
+    boolean needsProxy(@Nullable KnownPool pool) {
         return owner.mayCutOff() && pool != null && pool != KnownPool.HIKARI && pool != KnownPool.UNPOOLED;
     }
 

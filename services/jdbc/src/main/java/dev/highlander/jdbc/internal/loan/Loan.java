@@ -48,8 +48,8 @@ final class Loan {
         return connection;
     }
 
-    TiedConnection grant(Borrowed borrowed) {
-        TiedConnection tied = new TiedConnection(this, borrowed);
+    TiedConnection grant(Borrowed borrowed, boolean needsProxy) {
+        TiedConnection tied = new TiedConnection(this, borrowed, needsProxy);
         connection = tied;
         scope.cutIfDue(this);
         return tied;

@@ -42,8 +42,8 @@ abstract class Scope {
     /** Whether a borrow needs another thread. {@code pool} is null for an unknown source that the application has called a pool. */
     abstract boolean detachesBorrow(@Nullable KnownPool pool);
 
-    /** Whether any call on a connection of {@code pool} may need another thread. */
-    abstract boolean detachesCalls(@Nullable KnownPool pool);
+    /** Whether a connection of {@code pool} needs a proxy even without a fence, because an abort alone may not end its calls. */
+    abstract boolean needsProxy(@Nullable KnownPool pool);
 
     /** Whether statements get proxies even without a fence, so that they can be cancelled and detached. */
     abstract boolean followsStatements();

@@ -202,7 +202,7 @@ public final class TaskScope extends Scope {
     }
 
     @Override
-    boolean detachesCalls(@Nullable KnownPool pool) {
+    boolean needsProxy(@Nullable KnownPool pool) {
         return true;
     }
 

@@ -28,6 +28,7 @@ final class TiedConnection {
     final Connection handle;
     final Route route;
     final Loan loan;
+    final boolean needsProxy;
     private final Scope scope;
 
     /** Changed under the lock of this object. */
@@ -40,7 +41,8 @@ final class TiedConnection {
     private volatile @Nullable String url;
     private volatile boolean hasHandedOutDriverObject;
 
-    TiedConnection(Loan loan, Borrowed borrowed) {
+    TiedConnection(Loan loan, Borrowed borrowed, boolean needsProxy) {
+        this.needsProxy = needsProxy;
         this.loan = loan;
         this.scope = loan.scope;
         this.borrowed = borrowed;
@@ -48,11 +50,11 @@ final class TiedConnection {
         this.route = borrowed.route();
     }
 
-    /** Returns the connection for the application. A handler gets the pool's own, unless a call must be detached or fenced. */
+    /** Returns the connection for the application. A handler may get the pool's own. */
     Connection proxy() {
         Connection made = proxy;
         if (made == null) {
-            made = wrapsStatements() || route.mayDetach() ? JdbcProxy.of(this, handle) : handle;
+            made = needsProxy || fence != null ? JdbcProxy.of(this, handle) : handle;
             proxy = made;
         }
         return made;
