@@ -382,6 +382,20 @@ class FenceTest {
     }
 
     @Test
+    void a_woken_handler_rolls_back_without_an_error_although_its_session_is_ended() throws Exception {
+        old.asHandler(() -> {
+            Connection left = transaction(fenced(url), BILL);
+            old.endTrust();
+            next.begin(fenced(url), BILL).commit();
+            left.rollback();
+            return assertThatThrownBy(left::commit).hasFieldOrPropertyWithValue("SQLState", "08003");
+        });
+
+        assertThat(bills()).isOne();
+        assertThat(old.hasKeptMessage).isTrue();
+    }
+
+    @Test
     void without_the_permission_the_work_waits_and_says_so() throws Exception {
         judge.execute("create role clerk login password 'clerk'; grant all on orders to clerk");
         Connection left = old.begin(fenced(url), "select 1");

@@ -159,7 +159,7 @@ final class Clearing {
             why += " in the Postgres session " + leftover.pid + ", which was told to end but has not.";
         } else {
             why += " in the Postgres session " + leftover.pid + ", which its role has no permission to end."
-                    + " Grant that role pg_signal_backend, or end the session yourself.";
+                    + " End the session yourself, or grant that role pg_signal_backend, which does not cover a superuser's session.";
         }
         Scope.LOG.log(Level.WARNING, term.key() + ": " + why);
         return marks.reportBlocked(why);

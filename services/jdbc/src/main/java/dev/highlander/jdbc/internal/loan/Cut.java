@@ -36,6 +36,9 @@ final class Cut {
     /** How long a connection may take to return to its pool before it counts as hanging. */
     private static final long GIVING_BACK_MILLIS = 100;
 
+    /** How long a cut connection stays out of its pool. The pool logs a stack trace then, which must not hold up a woken child. */
+    private static final long DISCARD_MILLIS = 200;
+
     /** How long after the last step a call is reported. */
     private static final long REPORT_MILLIS = 50;
 
@@ -117,8 +120,9 @@ final class Cut {
 
     /** Gives the connection back on another thread, because a pool may roll back then, or open a replacement. */
     void close() {
-        DetachedCall.THREADS.execute(this::discard);
-        if (!borrowed.route().mayDetach()) {
+        CompletableFuture.delayedExecutor(DISCARD_MILLIS, MILLISECONDS, DetachedCall.THREADS)
+                .execute(this::discard);
+        if (!borrowed.route().mayDetach() && borrowed.driver() == null) {
             // JTA would now roll back and give the connection to its pool, where no abort may follow it.
             CompletableFuture<?> limit = reason == Reason.OVERDUE
                     ? new CompletableFuture<>().completeOnTimeout(true, MIN_CANCEL_MILLIS, MILLISECONDS)
@@ -132,7 +136,8 @@ final class Cut {
         Connection handle = borrowed.handle();
         try {
             handle.createStatement().close();
-            // The connection has survived, as on H2 or MariaDB. Tomcat's pool would lend it out in the middle of its transaction.
+            // The connection has survived, as on H2 or MariaDB. Tomcat's pool would lend it out in the middle of its
+            // transaction.
             if (handle instanceof PooledConnection ofTomcat && !handle.getAutoCommit()) {
                 handle.rollback();
                 ofTomcat.getConnection().close();

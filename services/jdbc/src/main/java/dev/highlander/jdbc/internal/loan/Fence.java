@@ -78,6 +78,11 @@ final class Fence {
         clear(Objects.requireNonNull(fixed));
     }
 
+    /** Whether a successor may have ended this session, or may do so at any moment. No commit of its transaction has been sent then. */
+    boolean isOvertaken() {
+        return marked != null && !marks.excludesSuccessor();
+    }
+
     /** Whether {@code failure} may be a refusal, or the successor's end of this session. It then says nothing about the work's item. */
     boolean mayHaveCaused(SQLException failure) {
         return !marks.excludesSuccessor() || failure instanceof Clearing.Abandoned;

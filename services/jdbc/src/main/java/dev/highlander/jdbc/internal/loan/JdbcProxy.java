@@ -97,6 +97,12 @@ final class JdbcProxy implements InvocationHandler {
                 return null;
             }
             default -> {
+                if (known.kind == JdbcMethod.Kind.CALL
+                        && owner.cutIfOvertaken()
+                        && known.name.equals("rollback")
+                        && arguments.length == 0) {
+                    return null; // the abort rolls back
+                }
                 if (owner.isCut()) {
                     return afterCut(known.name);
                 }

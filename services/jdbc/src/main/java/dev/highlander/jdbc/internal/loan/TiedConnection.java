@@ -88,6 +88,21 @@ final class TiedConnection {
         refuseIfCut();
     }
 
+    /**
+     * Cuts the connection if the successor may have ended its session, and returns whether that is so. A woken process has no time for the
+     * stack traces that the pool would log about that session.
+     */
+    boolean cutIfOvertaken() {
+        Fence present = fence;
+        if (present == null || !isTied() || !present.isOvertaken()) {
+            return false;
+        }
+        scope.keepCurrentMessage();
+        scope.cutIfDue(loan);
+        cut(Cut.Reason.OVERDUE, 0);
+        return true;
+    }
+
     boolean isFenced() {
         return fence != null && isTied();
     }
@@ -165,6 +180,7 @@ final class TiedConnection {
 
     void close(JdbcMethod method) throws SQLException {
         scope.cutIfDue(loan);
+        cutIfOvertaken();
         Call closing = beginClose(route.isAbortable(handle, method, 0));
         if (closing != null) {
             await(closing, () -> {
