@@ -16,6 +16,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import javax.annotation.concurrent.GuardedBy;
@@ -139,6 +140,13 @@ public final class RunTerm implements Term, Reserver.Source {
     @Override
     public Reserver reserver() {
         return Reserver.of(term);
+    }
+
+    @Override
+    public void abortsCall(CompletionStage<?> end) {
+        if (term instanceof Reserver.Source whole) {
+            whole.abortsCall(end);
+        }
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.highlander.internal.reservation;
 import dev.highlander.lock.Subscription;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -21,6 +22,9 @@ public interface Reserver {
         default BooleanSupplier killOfCurrentLoop() {
             return () -> false;
         }
+
+        /** Says that a thread of the child can't notice a kill before {@code end}, because it is in a call that Highlander is aborting. */
+        default void abortsCall(CompletionStage<?> end) {}
     }
 
     static Reserver of(Object term) {

@@ -169,9 +169,9 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
         killedAt = time.nanos();
     }
 
-    /** The time at which the kill reached the child; {@link Long#MAX_VALUE} before that. */
+    /** The time at which the kill reached the child; {@link Long#MAX_VALUE} before that, and while the child awaits the abort of a JDBC call. */
     long killedAt() {
-        return killedAt;
+        return term.isAbortingCall() ? Long.MAX_VALUE : killedAt;
     }
 
     /** Whether the child has ended. The machine may get that event later, queued behind the events of many other children. */

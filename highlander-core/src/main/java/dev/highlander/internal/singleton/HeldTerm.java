@@ -22,6 +22,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -44,6 +46,8 @@ public final class HeldTerm implements InterruptibleTerm, Reserver.Source {
     private final Instant since;
     /** The stop hooks, each under a unique map key, because the same hook may be added twice and removed once. */
     private final Map<Object, Consumer<StopReason>> hooks = new LinkedHashMap<>();
+
+    private final AtomicInteger callsInAbort = new AtomicInteger();
 
     private @Nullable StopReason stopping;
     private boolean hasWarned;
@@ -163,6 +167,16 @@ public final class HeldTerm implements InterruptibleTerm, Reserver.Source {
     public BooleanSupplier killOfCurrentLoop() {
         Thread loop = ParallelItems.originOfCurrentThread();
         return () -> TaskChild.isKilled(loop);
+    }
+
+    @Override
+    public void abortsCall(CompletionStage<?> end) {
+        callsInAbort.incrementAndGet();
+        var unused = end.thenRun(callsInAbort::decrementAndGet);
+    }
+
+    boolean isAbortingCall() {
+        return callsInAbort.get() > 0;
     }
 
     void kill() {

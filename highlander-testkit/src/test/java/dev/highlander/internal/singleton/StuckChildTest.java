@@ -12,12 +12,14 @@ import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.Exit;
+import dev.highlander.supervisor.StopReason;
 import dev.highlander.testkit.FakeLocks;
 import dev.highlander.testkit.ManualTime;
 import dev.highlander.time.Agenda;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeEach;
@@ -108,6 +110,36 @@ class StuckChildTest {
         time.advance(ofSeconds(1));
 
         assertThat(steps).isEmpty();
+    }
+
+    @Test
+    void the_reprieve_begins_when_an_aborted_call_has_returned() {
+        CompletableFuture<Boolean> call = beginReprieveInAbortedCall();
+
+        call.complete(true);
+        time.advance(ofMillis(60));
+
+        assertThat(steps).endsWith("halt");
+    }
+
+    @Test
+    void a_call_that_survives_its_abort_delays_the_halt_no_longer_than_a_blocked_kill_does() {
+        var unused = beginReprieveInAbortedCall();
+
+        time.advance(ofMillis(500));
+
+        assertThat(steps).endsWith("halt");
+    }
+
+    private CompletableFuture<Boolean> beginReprieveInAbortedCall() {
+        CompletableFuture<Boolean> call = new CompletableFuture<>();
+        view.child.term().abortsCall(call);
+        view.child.kill(StopReason.SHUTDOWN);
+        lastCallAt = Long.MAX_VALUE;
+        stuck.halt(new HaltReprieve(time.nanos(), time.nanos(), ofSeconds(1).toNanos()), calm);
+        time.advance(ofMillis(500));
+        assertThat(steps).isEmpty();
+        return call;
     }
 
     private void beginReprieve() {

@@ -1,5 +1,6 @@
 package dev.highlander.jdbc.internal.loan;
 
+import dev.highlander.internal.reservation.Reserver;
 import dev.highlander.internal.singleton.TermFence;
 import dev.highlander.jdbc.internal.loan.DetachedCall.Work;
 import java.lang.System.Logger.Level;
@@ -291,6 +292,12 @@ final class TiedConnection {
             made = new Cut(scope.term.key(), reason, borrowed, calls, state == State.CLOSING);
             cut = made;
             state = State.CUT;
+        }
+        // The pool logs the abort on the child's thread, which can take longer than a woken child has to end.
+        for (Call call : calls.list()) {
+            if (call.isInPlace && route.trustsAbort() && scope.term instanceof Reserver.Source term) {
+                term.abortsCall(call.ended);
+            }
         }
         made.start(cancelMillis);
         loan.end();
