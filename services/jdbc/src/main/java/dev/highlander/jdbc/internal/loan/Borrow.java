@@ -73,7 +73,7 @@ final class Borrow {
         loan.waitsInPlace.set(false);
         Borrowed borrowed = examine(handle, profile);
         if (profile != null && !borrowed.route().mayDetach()) {
-            profile.warnOfCallsInPlace(source, scope);
+            profile.warnOnceOfCallsInPlace(source, scope.keyName);
         }
         return borrowed;
     }

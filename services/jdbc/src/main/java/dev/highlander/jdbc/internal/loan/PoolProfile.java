@@ -10,7 +10,6 @@ import java.util.Objects;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -23,15 +22,9 @@ final class PoolProfile {
     private static final Pattern UNTESTED_SETTING = Pattern.compile(
             "(?i)\\b(socketFactory|autoReconnect\\w*|queryTimeout|allowLoadLocalInfile\\w*)=(?!false|0)");
 
-    private static final Pattern SOCKET_TIMEOUT = Pattern.compile("(?i)\\bsocketTimeout=0*([1-9]\\d{0,8})");
-
-    private static final int TASK_TIMEOUT_SECONDS = 2;
-    private static final int HANDLER_TIMEOUT_SECONDS = 10;
-
     private final KnownPool kind;
     private final String url;
     private final boolean hasUntestedSetting;
-    private final long socketTimeoutMillis;
     private final AtomicBoolean hasWarned = new AtomicBoolean();
 
     /** By the name of the class below the pool. */
@@ -46,9 +39,6 @@ final class PoolProfile {
         this.hook = kind.hookIn(pool).orElse(null);
         String settings = url + " " + PoolSettings.driverPropertiesOf(pool);
         this.hasUntestedSetting = UNTESTED_SETTING.matcher(settings).find();
-        Matcher timeout = SOCKET_TIMEOUT.matcher(settings);
-        long unitMillis = url.matches(".*:(mysql|mariadb|sqlserver):.*") ? 1 : 1_000;
-        this.socketTimeoutMillis = timeout.find() ? Long.parseLong(timeout.group(1)) * unitMillis : Long.MAX_VALUE;
     }
 
     /** Null until {@link #read} has returned for this pool. */
@@ -100,19 +90,16 @@ final class PoolProfile {
         return tested.trustsAbort() && hasUntestedSetting ? new Route(Route.Detached.REMOTE, driver) : tested;
     }
 
-    /** Warns once, unless the driver has the socket timeout that this kind of work needs. */
-    void warnOfCallsInPlace(DataSource pool, Scope scope) {
-        int seconds = scope instanceof HandlerScope ? HANDLER_TIMEOUT_SECONDS : TASK_TIMEOUT_SECONDS;
-        if (socketTimeoutMillis > seconds * 1_000L && !hasWarned.getAndSet(true)) {
+    void warnOnceOfCallsInPlace(DataSource pool, String key) {
+        if (!hasWarned.getAndSet(true)) {
             Scope.LOG.log(
                     Level.WARNING,
-                    "The singleton " + scope.term.key() + " uses a " + PoolSettings.typeOf(pool) + " that calls "
+                    "The singleton " + key + " uses the pool " + PoolSettings.typeOf(pool) + ", which calls "
                             + (hook != null ? hook : wrapper)
                             + ". That code may need thread-local values, so its calls stay on their thread, where a silent database can"
-                            + " block them until this JVM is halted. If it needs none, use TermDataSource.ofPool(dataSource). Otherwise give"
-                            + " the driver a socketTimeout, which also limits each healthy statement: with the default lease, "
-                            + TASK_TIMEOUT_SECONDS + " s for loops"
-                            + " and jobs, or " + HANDLER_TIMEOUT_SECONDS + " s for listeners and pollers.");
+                            + " block them until this JVM is halted. If it needs none, use TermDataSource.ofPool(dataSource). Otherwise set"
+                            + " the driver's socketTimeout and connectTimeout to 1 s for loops, jobs and handlers alike, which fails each"
+                            + " slower statement. Most pools then need one more setting: see \"Hooks and wrapping drivers\" in the manual.");
         }
     }
 }
