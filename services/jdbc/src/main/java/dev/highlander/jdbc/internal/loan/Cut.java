@@ -136,8 +136,8 @@ final class Cut {
         Connection handle = borrowed.handle();
         try {
             handle.createStatement().close();
-            // The connection has survived, as on H2 or MariaDB. Tomcat's pool would lend it out in the middle of its
-            // transaction.
+            // The connection has survived, as on H2 or MariaDB.
+            // Tomcat's pool would lend it out in the middle of its transaction.
             if (handle instanceof PooledConnection ofTomcat && !handle.getAutoCommit()) {
                 handle.rollback();
                 ofTomcat.getConnection().close();
