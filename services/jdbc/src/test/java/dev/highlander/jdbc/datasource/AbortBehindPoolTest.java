@@ -14,14 +14,22 @@ import dev.highlander.lock.Lease;
 import dev.highlander.lock.Loss;
 import dev.highlander.testkit.FakeLocks;
 import dev.highlander.time.Time;
+import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import org.apache.tomcat.jdbc.pool.ConnectionPool;
+import org.apache.tomcat.jdbc.pool.JdbcInterceptor;
+import org.apache.tomcat.jdbc.pool.PooledConnection;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** An abort reaches the driver, but only while the connection is borrowed. */
 @Tag("slow")
@@ -71,29 +79,62 @@ class AbortBehindPoolTest {
         assertThat(driver.isValid(60)).isTrue();
     }
 
-    /** The abort of H2 does nothing, and Tomcat's pool does not roll back. */
-    @Test
-    void the_next_borrower_does_not_inherit_the_transaction_of_a_connection_that_survives_its_abort() throws Exception {
+    /** The abort of H2 does nothing, and Tomcat's pool neither rolls back nor tests a connection that comes back. */
+    @ParameterizedTest
+    @ValueSource(strings = {"org.h2.Driver", "org.postgresql.Driver"})
+    void the_next_borrower_inherits_nothing_of_a_connection_that_was_aborted_in_a_call(String driverClass)
+            throws Exception {
         var pool = new org.apache.tomcat.jdbc.pool.DataSource();
-        pool.setUrl("jdbc:h2:mem:survives;DB_CLOSE_DELAY=-1;INIT=create table if not exists half (id int)");
-        pool.setDriverClassName("org.h2.Driver");
+        pool.setUrl(
+                driverClass.contains("h2")
+                        ? "jdbc:h2:mem:survives"
+                        : PostgresServer.shared(18).url());
+        pool.setDriverClassName(driverClass);
         pool.setInitialSize(1);
         pool.setMaxActive(1);
+        pool.setJdbcInterceptors(StallingCommit.class.getName());
+        StallingCommit.begun = new CompletableFuture<>();
+        StallingCommit.mayEnd = new CompletableFuture<>();
         Connection tied = TiedConnectionTest.inOneTerm(() -> {
-            Connection taken = TermDataSource.of(pool).getConnection();
+            Connection taken = TermDataSource.ofPool(pool).getConnection();
             taken.setAutoCommit(false);
-            taken.createStatement().execute("insert into half values (1)");
+            Callable<Boolean> commit = () -> {
+                try {
+                    taken.commit();
+                    return true;
+                } finally {
+                    StallingCommit.mayEnd.complete(true); // when the cut has given up, and so after its abort
+                }
+            };
+            new Thread(new FutureTask<>(commit)).start();
+            StallingCommit.begun.join();
             return taken;
         });
 
         tied.close();
 
         try (Connection next = pool.getConnection()) {
+            assertThat(next.isValid(60)).isTrue();
             assertThat(next.getAutoCommit()).isTrue();
-            assertThat(next.createStatement().executeQuery("select * from half").next())
-                    .isFalse();
         } finally {
             pool.close();
+        }
+    }
+
+    public static final class StallingCommit extends JdbcInterceptor {
+        static volatile CompletableFuture<Boolean> begun;
+        static volatile CompletableFuture<Boolean> mayEnd;
+
+        @Override
+        public void reset(ConnectionPool pool, PooledConnection connection) {}
+
+        @Override
+        public Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
+            if (!method.getName().equals("commit")) {
+                return super.invoke(proxy, method, arguments);
+            }
+            begun.complete(true);
+            return mayEnd.join();
         }
     }
 
