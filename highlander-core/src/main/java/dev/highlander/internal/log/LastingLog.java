@@ -6,18 +6,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A logger for the outcomes of children and runs, which go on for their grace while the JVM shuts down. The JDK's own logging closes its
- * handlers as soon as the shutdown begins, so warnings and errors then go to standard error. So do lines of the level INFO,
- * if they went there before.
+ * handlers as soon as the shutdown begins, so warnings and errors then go to standard error.
  */
-public final class LastingLog implements System.Logger {
+public record LastingLog(System.Logger log) implements System.Logger {
     private static volatile boolean isForwarded;
-
-    private final System.Logger log;
-    private volatile boolean wasInfoShown;
-
-    private LastingLog(System.Logger log) {
-        this.log = log;
-    }
 
     public static System.Logger named(String name) {
         System.Logger log = System.getLogger(name);
@@ -58,24 +50,11 @@ public final class LastingLog implements System.Logger {
         }
     }
 
-    private boolean isLost(Level level) {
-        if (isForwarded || level.compareTo(Level.INFO) < 0) {
-            return false;
-        }
-        if (level != Level.INFO) {
-            return isShuttingDown();
-        }
-        boolean isShown = JdkConsole.showsInfo(getName());
-        if (!isShuttingDown()) {
-            wasInfoShown = isShown;
-            return false;
-        }
-        return wasInfoShown && !isShown;
-    }
-
-    private static boolean isShuttingDown() {
+    private static boolean isLost(Level level) {
         try {
-            return Runtime.getRuntime().removeShutdownHook(Thread.currentThread());
+            return !isForwarded
+                    && level.compareTo(Level.WARNING) >= 0
+                    && Runtime.getRuntime().removeShutdownHook(Thread.currentThread());
         } catch (IllegalStateException shuttingDown) { // the JDK has no other way to ask
             return true;
         }
