@@ -12,7 +12,7 @@ import java.util.IdentityHashMap;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What {@link JdbcProxy} needs to know about a method. The methods of JDBC are classified once. */
+/** The facts that {@link JdbcProxy} needs about a method. The methods of JDBC are classified once. */
 final class JdbcMethod {
     private static final Set<Class<?>> WRAPPED = Set.of(
             Statement.class, PreparedStatement.class, CallableStatement.class, ResultSet.class, DatabaseMetaData.class);

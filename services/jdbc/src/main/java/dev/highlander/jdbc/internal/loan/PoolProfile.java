@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
-/** What Highlander has learned about one known pool. It chooses the {@link Route} of each connection, and warns of code that needs its thread. */
+/** The facts about one known pool. It chooses the {@link Route} of each connection, and warns of code that needs its thread. */
 final class PoolProfile {
     private static final Map<DataSource, PoolProfile> OF_POOLS = Collections.synchronizedMap(new WeakHashMap<>());
 

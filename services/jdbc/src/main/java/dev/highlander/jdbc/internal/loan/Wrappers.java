@@ -30,7 +30,7 @@ final class Wrappers {
     /** The data source of a driver has one of these getters. */
     private static final Set<String> ADDRESS_GETTERS = Set.of("getUrl", "getURL", "getJdbcUrl", "getDatabaseName");
 
-    /** What lies below a pool. If both parts are null, it is an untested driver. */
+    /** The driver or wrapper below a pool. If both parts are null, it is an untested driver. */
     record Finding(@Nullable KnownDriver driver, @Nullable String wrapper) {
         static final Finding UNTESTED = new Finding(null, null);
     }
