@@ -16,6 +16,11 @@ import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.apache.curator.test.InstanceSpec;
 import org.apache.curator.test.TestingServer;
@@ -33,6 +38,9 @@ final class Comparison {
 
     /** The longest tick of ZooKeeper, which is that of its sample configuration. A session lasts 2 to 20 ticks. */
     private static final Duration TICK = Duration.ofSeconds(2);
+
+    /** The rivals mostly wait for timeouts, so a few can share the machine. */
+    static final int RIVALS_AT_ONCE = 3;
 
     /** The faults by their names on the command line. */
     static final Map<String, Fault> FAULTS = Map.of(
@@ -76,20 +84,36 @@ final class Comparison {
     }
 
     /** Each fault {@code rounds} times on each rival, in an order that {@code seed} shuffles. */
-    Map<Rival, Verdict> run(List<Rival> rivals, int rounds, long seed, Path logs) throws InterruptedException {
-        Map<Rival, Verdict> verdicts = new EnumMap<>(Rival.class);
-        for (Rival rival : rivals) {
-            System.err.println("highlander bench: " + rival);
-            List<Fault> faults =
-                    Fault.each(rounds, seed, kinds.stream().filter(rival::meets).toList());
-            if (faults.isEmpty()) {
-                continue;
+    Map<Rival, Verdict> run(List<Rival> rivals, int rivalsAtOnce, int rounds, long seed, Path logs)
+            throws InterruptedException {
+        ExecutorService threads = Executors.newFixedThreadPool(rivalsAtOnce);
+        try {
+            Map<Rival, Future<Verdict>> pending = new EnumMap<>(Rival.class);
+            for (Rival rival : rivals) {
+                List<Fault> faults = Fault.each(
+                        rounds, seed, kinds.stream().filter(rival::meets).toList());
+                if (!faults.isEmpty()) {
+                    pending.put(rival, threads.submit(() -> onNewServer(rival, faults, seed, logs)));
+                }
             }
-            try (Site site = rival.server.start()) {
-                verdicts.put(rival, run(rival, faults, seed, site, logs.resolve(rival.name())));
+            Map<Rival, Verdict> verdicts = new EnumMap<>(Rival.class);
+            for (Map.Entry<Rival, Future<Verdict>> each : pending.entrySet()) {
+                verdicts.put(each.getKey(), each.getValue().get());
             }
+            return verdicts;
+        } catch (ExecutionException e) {
+            throw new DrillException("The measurement failed: " + e.getCause() + ". See " + logs + ".", e);
+        } finally {
+            threads.shutdownNow();
+            threads.awaitTermination(1, TimeUnit.MINUTES); // or a frozen node would outlive this process
         }
-        return verdicts;
+    }
+
+    private Verdict onNewServer(Rival rival, List<Fault> faults, long seed, Path logs) throws InterruptedException {
+        System.err.println("highlander bench: " + rival);
+        try (Site site = rival.server.start()) {
+            return run(rival, faults, seed, site, logs.resolve(rival.name()));
+        }
     }
 
     private Verdict run(Rival rival, List<Fault> faults, long seed, Site site, Path logs) throws InterruptedException {

@@ -31,15 +31,15 @@ public final class Main {
             Highlander's locks and tables, a plain pg_advisory_lock, Spring Integration and ShedLock. On Kubernetes:
             Highlander and fabric8's elector. On Redis: Highlander and Spring Integration. Also Curator on a ZooKeeper,
             and Pekko's cluster singleton. Each is told to give up a holder that has been silent for 10 s.
-            Up to five faults, each N times, 3 unless given; a round takes some 20 minutes. Then it prints what the
+            Up to five faults, each N times, 3 unless given; a round takes some 8 minutes. Then it prints what the
             judge found in the logs of all processes: medians of times, and the longest time for which two worked at
             once ("for good": until one was killed, after 4 s). With words, only the rows whose title contains one of
             them. The words stop, kill, freeze, cut and restart choose faults instead.
             Kubernetes needs kube-apiserver and etcd on the PATH, and Redis needs valkey-server.
 
-            defaults: the same with each system's default timeout, and four faults. A round takes some 35 minutes.
+            defaults: the same with each system's default timeout, and four faults. A round takes some 12 minutes.
 
-            deaths: how soon a loop, a tree with a component and a job in a run work again after a deployment, after a kill
+            deaths: how soon a loop, a tree with a component and a running job work again after a deployment, after a kill
             with listen, after a kill and a restart, and when their node stays dead, beside the alternatives on Postgres.
             N rounds, 3 unless given, of six minutes each.
 
@@ -121,7 +121,7 @@ public final class Main {
         List<Work> rows = List.of(
                 new Work("**Highlander**, a loop", UrlNode.class, Mode.TASK),
                 new Work("**Highlander**, a tree with a component", UrlNode.class, Mode.TREE),
-                new Work("**Highlander**, a job in a run", UrlNode.class, Mode.RESERVED_JOB),
+                new Work("**Highlander**, a running job", UrlNode.class, Mode.RESERVED_JOB),
                 Rival.SHEDLOCK.work(),
                 Rival.SPRING.work(),
                 Rival.BY_HAND.work());
@@ -141,7 +141,8 @@ public final class Main {
         }
         Path logs = Files.createTempDirectory("highlander-bench-");
         long seed = System.nanoTime() & 0xffff;
-        Map<Rival, Verdict> verdicts = comparison.withFaults(words).run(rivals, rounds, seed, logs);
+        Map<Rival, Verdict> verdicts =
+                comparison.withFaults(words).run(rivals, Comparison.RIVALS_AT_ONCE, rounds, seed, logs);
         System.out.println("\n" + rounds + " of each fault, seed " + seed + "; logs in " + logs + "\n");
         System.out.print(Table.of(verdicts));
     }

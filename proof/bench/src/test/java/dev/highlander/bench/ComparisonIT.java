@@ -25,7 +25,7 @@ class ComparisonIT {
         List<Rival> rivals = Rival.named(List.of());
 
         Map<Rival, Verdict> verdicts =
-                new Comparison(List.of(Fault.SIGKILL), rival -> Duration.ofSeconds(2)).run(rivals, 1, 1, logs);
+                new Comparison(List.of(Fault.SIGKILL), rival -> Duration.ofSeconds(2)).run(rivals, 1, 1, 1, logs);
 
         assertThat(verdicts).hasSize(rivals.size());
         verdicts.forEach((rival, verdict) -> assertThat(verdict.takeovers())

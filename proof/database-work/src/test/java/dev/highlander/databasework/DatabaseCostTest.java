@@ -65,7 +65,7 @@ class DatabaseCostTest {
     @Test
     @Order(1)
     void on_loopback() throws Exception {
-        compare("loopback", server.port(), TIME.multipliedBy(3));
+        compare("loopback", server.port(), TIME.multipliedBy(12));
     }
 
     @Test

@@ -26,6 +26,8 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.annotation.Bean;
@@ -42,6 +44,7 @@ import org.springframework.integration.support.leader.LockRegistryLeaderInitiato
  * grace. Each fault strikes as a poll of 8 s begins.
  */
 @Tag("drills")
+@Execution(ExecutionMode.CONCURRENT)
 class PollerComparisonTest {
     private static final int POLL_SECONDS = 8;
 
