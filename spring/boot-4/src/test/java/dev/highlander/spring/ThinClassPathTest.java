@@ -76,6 +76,7 @@ class ThinClassPathTest {
                         "dev.highlander.spring.HighlanderAutoConfiguration",
                         "dev.highlander.spring.ConditionalOnSwitch",
                         "dev.highlander.spring.OnSwitchCondition",
+                        "dev.highlander.spring.internal.http.ConditionalOnAddress",
                         "dev.highlander.spring.internal.http.OnAddressCondition",
                         "dev.highlander.spring.LocksHealth",
                         "dev.highlander.spring.internal.http.SingletonRequestsInstaller",

@@ -2,6 +2,7 @@ package dev.highlander.spring;
 
 import dev.highlander.Highlander;
 import dev.highlander.spring.internal.DeclaredProperties;
+import dev.highlander.spring.internal.http.LateAddress;
 import dev.highlander.spring.internal.http.ReactiveSingletonRequestsInstaller;
 import dev.highlander.spring.internal.http.SingletonRequestsInstaller;
 import java.time.Duration;
@@ -44,6 +45,11 @@ public class HighlanderHttpAutoConfiguration {
      */
     private static boolean hasAddress(Environment environment) {
         return environment.containsProperty("highlander.address");
+    }
+
+    @Bean
+    static LateAddress highlanderLateAddress(Environment environment) {
+        return new LateAddress(() -> hasAddress(environment));
     }
 
     /** Static, because this post-processor must exist before all clients. */

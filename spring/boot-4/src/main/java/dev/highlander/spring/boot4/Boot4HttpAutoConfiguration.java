@@ -1,7 +1,7 @@
 package dev.highlander.spring.boot4;
 
 import dev.highlander.spring.HighlanderHttpAutoConfiguration;
-import dev.highlander.spring.internal.http.OnAddressCondition;
+import dev.highlander.spring.internal.http.ConditionalOnAddress;
 import dev.highlander.spring.internal.http.ReactiveSingletonRequestsInstaller;
 import dev.highlander.spring.internal.http.SingletonRequestsInstaller;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -9,7 +9,6 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.restclient.RestTemplateCustomizer;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.web.client.RestTemplate;
 import org.springframework.web.client.support.RestClientHttpServiceGroupConfigurer;
@@ -19,7 +18,6 @@ import org.springframework.web.reactive.function.client.support.WebClientHttpSer
 @AutoConfiguration(after = HighlanderHttpAutoConfiguration.class)
 @ConditionalOnClass(RestTemplate.class)
 @ConditionalOnBean(SingletonRequestsInstaller.class)
-@Conditional(OnAddressCondition.class)
 @SuppressWarnings("removal") // applications still use RestTemplate
 public class Boot4HttpAutoConfiguration {
     /** Called by Spring. */
@@ -30,6 +28,7 @@ public class Boot4HttpAutoConfiguration {
     @ConditionalOnClass(RestTemplateCustomizer.class)
     static class Templates {
         @Bean
+        @ConditionalOnAddress
         RestTemplateCustomizer highlanderRestTemplateCustomizer(SingletonRequestsInstaller installer) {
             return installer::addTo;
         }
@@ -40,6 +39,7 @@ public class Boot4HttpAutoConfiguration {
     @ConditionalOnClass(RestClientHttpServiceGroupConfigurer.class)
     static class HttpServices {
         @Bean
+        @ConditionalOnAddress
         RestClientHttpServiceGroupConfigurer highlanderHttpServices(SingletonRequestsInstaller installer) {
             return groups -> groups.forEachClient((group, builder) -> installer.addTo(builder));
         }
@@ -51,6 +51,7 @@ public class Boot4HttpAutoConfiguration {
     @ConditionalOnBean(ReactiveSingletonRequestsInstaller.class)
     static class ReactiveHttpServices {
         @Bean
+        @ConditionalOnAddress
         WebClientHttpServiceGroupConfigurer highlanderReactiveHttpServices(
                 ReactiveSingletonRequestsInstaller installer) {
             return groups -> groups.forEachClient((group, builder) -> installer.addTo(builder));

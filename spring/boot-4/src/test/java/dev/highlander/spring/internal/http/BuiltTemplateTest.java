@@ -42,6 +42,12 @@ class BuiltTemplateTest {
     }
 
     @Test
+    void it_has_the_interceptor_if_a_post_processor_adds_the_address() {
+        receiver.applicationWithLateAddress("RestTemplateAutoConfiguration")
+                .run(context -> assertThat(build(context).getInterceptors()).hasSize(1));
+    }
+
+    @Test
     void it_has_no_interceptor_without_an_address() {
         Fakes.complete("RestTemplateAutoConfiguration")
                 .withBean(FakeLocks.class, () -> FakeLocks.withoutLease(Time.system()))

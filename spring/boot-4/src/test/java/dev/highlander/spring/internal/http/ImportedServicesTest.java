@@ -9,6 +9,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.service.annotation.PostExchange;
 import org.springframework.web.service.registry.HttpServiceGroup.ClientType;
+import org.springframework.web.service.registry.HttpServiceGroupConfigurer;
 import org.springframework.web.service.registry.ImportHttpServices;
 
 /** The clients of {@code @ImportHttpServices} reach singletons, although their builders are not beans. */
@@ -25,6 +26,13 @@ class ImportedServicesTest {
     @Test
     void a_service_on_a_web_client_calls_a_singleton_by_name() {
         callsByName(OnWebClient.class);
+    }
+
+    @Test
+    void both_kinds_are_configured_if_a_post_processor_adds_the_address() {
+        receiver.applicationWithLateAddress()
+                .run(context -> assertThat(context.getBeansOfType(HttpServiceGroupConfigurer.class))
+                        .containsKeys("highlanderHttpServices", "highlanderReactiveHttpServices"));
     }
 
     private void callsByName(Class<?> services) {

@@ -20,8 +20,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.ApplicationContext;
+import org.springframework.core.env.ConfigurableEnvironment;
 
 /** The web server of the singleton {@code relay}. It notes all requests, and answers those below {@code /former} with 421. */
 final class Receiver implements AutoCloseable {
@@ -61,11 +64,22 @@ final class Receiver implements AutoCloseable {
 
     /** An application that publishes the address of this server. */
     ApplicationContextRunner application(String... ofBoot) {
+        return withoutAddress(ofBoot).withPropertyValues("highlander.address=" + address());
+    }
+
+    /** Gets the address after Spring has evaluated its conditions, as from the client of a configuration server. */
+    ApplicationContextRunner applicationWithLateAddress(String... ofBoot) {
+        BeanFactoryPostProcessor client = beans -> TestPropertyValues.of("highlander.address=" + address())
+                .applyTo(beans.getBean(ConfigurableEnvironment.class));
+        return withoutAddress(ofBoot).withBean(BeanFactoryPostProcessor.class, () -> client);
+    }
+
+    private static ApplicationContextRunner withoutAddress(String... ofBoot) {
         return Fakes.complete(ofBoot)
                 .withBean(
                         FakeLocks.class,
                         () -> FakeLocks.withLease(Time.system(), Lease.DEFAULT).automatic())
-                .withPropertyValues("highlander.address=" + address(), "highlander.call-patience=60s");
+                .withPropertyValues("highlander.call-patience=60s");
     }
 
     /** Runs the singleton during {@code calls}. */
