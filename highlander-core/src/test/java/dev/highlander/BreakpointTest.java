@@ -51,7 +51,7 @@ class BreakpointTest {
     private record End(int status, String log) {}
 
     private static End launch(String... setting) throws Exception {
-        try (ServerSocket debugger = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+        try (ServerSocket debugger = new ServerSocket(0, 1, InetAddress.getByAddress(new byte[] {127, 0, 0, 1}))) {
             List<String> words = new ArrayList<>(ShutdownOfTheJvmTest.java(Application.class));
             words.add(
                     1,

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Helps a lock service to close while some of its holds may still be needed. */
 public final class Closing {
-    private static final int NAMED = 10;
+    private static final int MAX_KEYS_IN_MESSAGE = 10;
 
     private Closing() {}
 
@@ -44,8 +44,10 @@ public final class Closing {
         if (keys.isEmpty()) {
             return;
         }
-        String names = keys.stream().limit(NAMED).map(Key::toString).collect(Collectors.joining(", "));
-        String others = keys.size() > NAMED ? " and " + (keys.size() - NAMED) + " more" : "";
+        String names =
+                keys.stream().limit(MAX_KEYS_IN_MESSAGE).map(Key::toString).collect(Collectors.joining(", "));
+        String others =
+                keys.size() > MAX_KEYS_IN_MESSAGE ? " and " + (keys.size() - MAX_KEYS_IN_MESSAGE) + " more" : "";
         throw new StuckChildException(
                 "Not released: " + names + others
                         + ". These keys stay locked until their tasks or this process end. Close singletons before their locks, and make tasks end when they are interrupted.");

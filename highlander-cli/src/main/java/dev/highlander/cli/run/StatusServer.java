@@ -36,7 +36,7 @@ public final class StatusServer {
 
     private final HttpPort port;
     private volatile @Nullable Pages pages;
-    private volatile Routes further = request -> Optional.empty();
+    private volatile Routes addedRoutes = request -> Optional.empty();
 
     /** Routes that come before this server's own. They must not block, and return empty for the requests of others. */
     public interface Routes {
@@ -73,7 +73,7 @@ public final class StatusServer {
     }
 
     public void add(Routes routes) {
-        further = routes;
+        addedRoutes = routes;
     }
 
     public boolean isLoopback() {
@@ -95,7 +95,7 @@ public final class StatusServer {
 
     private CompletableFuture<List<ByteBuffer>> replyTo(IncomingRequest request) {
         boolean isWellFormed = !request.isTooLarge() && request.path().isPresent();
-        Optional<CompletableFuture<Reply>> other = isWellFormed ? further.answer(request) : Optional.empty();
+        Optional<CompletableFuture<Reply>> other = isWellFormed ? addedRoutes.answer(request) : Optional.empty();
         return other.orElseGet(() -> CompletableFuture.completedFuture(answer(request)))
                 .thenApply(reply -> bytes(reply, request));
     }

@@ -170,7 +170,7 @@ class ReclaimMachine implements ReservationAction.Answers {
     List<ReservationAction> step() {
         if (now >= wakeAt()) {
             isAsking = true;
-            if (mustList()) {
+            if (mustListSessions()) {
                 actions.add(new ReservationAction.ListSessions());
             } else {
                 actions.add(mustRead() ? new ReservationAction.Read() : free());
@@ -193,11 +193,11 @@ class ReclaimMachine implements ReservationAction.Answers {
         return readAt != NEVER && (!hasRead || dead != null);
     }
 
-    private boolean mustList() {
+    private boolean mustListSessions() {
         return !mustRead() && freeAt != NEVER && mayStatementRun();
     }
 
     long wakeAt() {
-        return isAsking ? NEVER : mustRead() ? readAt : mustList() ? listAt : freeAt;
+        return isAsking ? NEVER : mustRead() ? readAt : mustListSessions() ? listAt : freeAt;
     }
 }

@@ -107,8 +107,8 @@ public final class ApiClient implements AutoCloseable {
 
     /** The client's own timeout would not cover the body. */
     private Reply exchange(Link link, HttpRequest.Builder request, long deadline) {
-        var pending = Untraced.call(
-                () -> link.client.sendAsync(link.signed(request), BodyHandlers.ofString(StandardCharsets.UTF_8)));
+        var pending = Untraced.call(() ->
+                link.client.sendAsync(link.withBearerToken(request), BodyHandlers.ofString(StandardCharsets.UTF_8)));
         var unused = pending.thenRun(() -> answered(link.client));
         try {
             return reply(pending.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS));
@@ -134,7 +134,7 @@ public final class ApiClient implements AutoCloseable {
         Link link = link(false);
         Lines lines = new Lines(events);
         var pending = Untraced.call(() -> link.client.sendAsync(
-                link.signed(request(path)),
+                link.withBearerToken(request(path)),
                 head -> head.statusCode() == 200
                         ? BodySubscribers.fromLineSubscriber(lines, any -> "", StandardCharsets.UTF_8, "\n")
                         : BodySubscribers.ofString(StandardCharsets.UTF_8)));
@@ -200,7 +200,7 @@ public final class ApiClient implements AutoCloseable {
     }
 
     private record Link(HttpClient client, Optional<String> token, long answers) {
-        HttpRequest signed(HttpRequest.Builder request) {
+        HttpRequest withBearerToken(HttpRequest.Builder request) {
             token.ifPresent(bearer -> request.setHeader("Authorization", "Bearer " + bearer));
             return request.build();
         }
