@@ -43,6 +43,7 @@
 @org.jspecify.annotations.NullMarked
 @SuppressWarnings("module") // the modules in a qualified export do not exist yet when this one is compiled
 module dev.highlander.core {
+    requires static java.logging;
     requires static java.management;
     requires static transitive org.jspecify;
 

@@ -304,6 +304,8 @@ class ArchitectureTest {
         classes()
                 .that()
                 .doNotHaveSimpleName("Debugger") // it also works without java.management
+                .and()
+                .doNotHaveSimpleName("JdkConsole") // it is loaded only if java.logging is in use
                 .should()
                 .onlyDependOnClassesThat(areOursOrInJavaBaseOrJspecify())
                 .check(CORE);

@@ -21,10 +21,16 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.locks.LockSupport;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+import java.util.logging.StreamHandler;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What is closed when the JVM is told to end, and in which order. */
 @Tag("slow")
@@ -105,6 +111,56 @@ class ShutdownOfTheJvmTest {
         assertThat(new String(jvm.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
                 .contains("highlander: relay: ")
                 .containsOnlyOnce("ignored its kill");
+    }
+
+    /** Its service stops only when the JDK has closed its log, and a slow listener delays the report. The arguments are log levels. */
+    static final class WithConsole {
+        private WithConsole() {}
+
+        public static void main(String[] args) throws InterruptedException {
+            Logger root = Logger.getLogger("");
+            root.getHandlers()[0].setLevel(Level.parse(args[0]));
+            root.setLevel(Level.parse(args[1]));
+            CountDownLatch logged = new CountDownLatch(1);
+            CountDownLatch closed = new CountDownLatch(1);
+            root.addHandler(new StreamHandler() {
+                @Override
+                public synchronized void close() {
+                    closed.countDown();
+                }
+            });
+            ScriptedLocks locks = new ScriptedLocks(Time.system());
+            Semaphore locksClosed = new Semaphore(0);
+            locks.whenClosed = locksClosed::release;
+            Highlander.with(locks)
+                    .start(ChildSpec.service("relay", () -> closed::await))
+                    .listen(change -> {
+                        if (change.to() == State.RUNNING) {
+                            logged.countDown();
+                        } else if (change.to() == State.STOPPING) {
+                            locksClosed.acquireUninterruptibly();
+                            LockSupport.parkNanos(200_000_000L);
+                        }
+                    });
+            locks.grantTo(locks.nextClaim());
+            logged.await();
+            System.exit(0);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"INFO, INFO, 1", "WARNING, INFO, 0", "INFO, WARNING, 0"})
+    @Tag("thorough")
+    void the_stop_is_reported_after_the_log_is_closed_if_the_console_has_shown_the_start(
+            String ofConsole, String ofLogger, int lines) throws Exception {
+        List<String> command = new ArrayList<>(java(WithConsole.class));
+        command.addAll(List.of(ofConsole, ofLogger));
+        Process jvm = new ProcessBuilder(command).redirectErrorStream(true).start();
+
+        assertThat(new String(jvm.getInputStream().readAllBytes(), StandardCharsets.UTF_8).lines())
+                .filteredOn(line -> line.contains("relay: stopped"))
+                .hasSize(lines);
+        assertThat(jvm.waitFor()).isZero();
     }
 
     @RepeatedTest(50) // whoever is told of an end first differs from run to run

@@ -31,6 +31,7 @@ import dev.highlander.job.RunRecord.Outcome;
 import dev.highlander.job.Schedule;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
+import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.lock.Loss;
 import dev.highlander.supervisor.Child;
 import dev.highlander.supervisor.ChildSpec;
@@ -47,6 +48,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
+import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 import java.util.logging.StreamHandler;
@@ -1035,5 +1037,24 @@ class ReservedRunTest {
 
         assertThat(node.singletons()).allMatch(Singleton::isRunning);
         assertThat(shelf.reads).hasValue(1);
+    }
+
+    @Test
+    void a_run_that_cannot_reserve_warns_once_although_the_reason_changes() {
+        shelf.hasOtherTables = true;
+        assertThat(JobLines.in("dev.highlander", Level.WARNING, () -> start(node, HOURLY)))
+                .filteredOn(line -> line.contains("The tables have changed."))
+                .hasSize(1);
+
+        shelf.beforeRequest = () -> {
+            throw new LocksUnavailableException("Not connected.", null);
+        };
+        List<String> infos = new ArrayList<>();
+        Runnable retry =
+                () -> infos.addAll(JobLines.in("dev.highlander", Level.INFO, () -> time.advance(ofMinutes(1))));
+
+        assertThat(JobLines.in("dev.highlander.lock.outage", Level.WARNING, retry))
+                .isEmpty();
+        assertThat(infos).filteredOn(line -> line.contains("Not connected.")).hasSize(1);
     }
 }

@@ -1,6 +1,7 @@
 package dev.highlander.internal.node;
 
 import dev.highlander.Singleton;
+import dev.highlander.State;
 import dev.highlander.Term;
 import dev.highlander.internal.log.LastingLog;
 import dev.highlander.internal.singleton.ThreadTerms;
@@ -10,6 +11,7 @@ import dev.highlander.lock.Key;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.StuckChildException;
 import dev.highlander.supervisor.Supervisor;
+import dev.highlander.time.Time;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -33,6 +35,9 @@ public final class OpenSingletons {
      * collected.
      */
     private static final Thread HOOK = Daemons.shared("highlander-shutdown", OpenSingletons::closeAll);
+
+    /** How long a slow listener or log may delay the end of the JVM, for all singletons together. */
+    private static final long MAX_REPORT_NANOS = 3_000_000_000L;
 
     private static int toClose;
 
@@ -111,7 +116,8 @@ public final class OpenSingletons {
         // No lambdas here: linking them on first use takes time, and other nodes are waiting for the keys.
         List<OpenSingleton> latestFirst = closedBy(Closer.HOOK);
         Set<Locks> locks = locksOf(latestFirst);
-        locks.addAll(locksOf(closedBy(Closer.SUPERVISOR)));
+        List<OpenSingleton> wrapped = closedBy(Closer.SUPERVISOR);
+        locks.addAll(locksOf(wrapped));
         for (OpenSingleton singleton : latestFirst) {
             singleton.expectClose();
         }
@@ -126,6 +132,24 @@ public final class OpenSingletons {
         locks.removeAll(locksOf(closedBy(Closer.SUPERVISOR)));
         for (Locks each : locks) {
             close(each);
+        }
+        long deadline = Time.system().nanos() + MAX_REPORT_NANOS;
+        awaitReports(wrapped, deadline);
+        awaitReports(latestFirst, deadline);
+    }
+
+    /** The JVM ends with its last hook, and does not wait for the thread that logs a singleton's stop. */
+    private static void awaitReports(List<OpenSingleton> singletons, long deadline) {
+        try {
+            for (OpenSingleton singleton : singletons) {
+                if (singleton.state() == State.CLOSED) {
+                    singleton
+                            .reporter()
+                            .awaitEndReportedInShutdown(deadline - Time.system().nanos());
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 

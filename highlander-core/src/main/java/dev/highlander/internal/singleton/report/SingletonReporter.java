@@ -13,6 +13,7 @@ import dev.highlander.internal.singleton.Reports;
 import dev.highlander.internal.singleton.SingletonMachine.Action;
 import dev.highlander.internal.singleton.SingletonView;
 import dev.highlander.internal.singleton.StuckReport;
+import dev.highlander.internal.supervisor.JvmExit;
 import dev.highlander.internal.supervisor.TreeListener;
 import dev.highlander.lock.Condition.Phase;
 import dev.highlander.lock.Condition.Problem;
@@ -67,6 +68,7 @@ public final class SingletonReporter implements Reports {
     private final RecentFailures failures;
     private final TreeWatch tree;
     private volatile String whyStepDown = ASKED;
+    private volatile @Nullable Thread listenerThread;
 
     /**
      * Counts changes of state, so that a delayed line about an earlier state is dropped. Used on the thread of
@@ -76,6 +78,9 @@ public final class SingletonReporter implements Reports {
 
     /** Why the latest run had no reservation, so that each further run does not log the same. Used on the thread of listeners. */
     private String unreserved = "";
+
+    /** Whether the latest status was a failure to reserve, whose reason may change within one outage. Used on the thread of listeners. */
+    private boolean failsToReserve;
 
     /** Used on the thread of listeners. */
     private boolean hasCheckedFastTakeover;
@@ -136,6 +141,7 @@ public final class SingletonReporter implements Reports {
             listen(one);
         }
         events.execute(() -> {
+            listenerThread = Thread.currentThread();
             log.log(Level.DEBUG, "{0}: claiming the key on {1}, for {2}", key, node, spec);
             told.tell(singleton);
             standBy(0);
@@ -229,7 +235,14 @@ public final class SingletonReporter implements Reports {
             if (status.lacksReservation() || status.kind() == ReservationStatus.Kind.RESERVED) {
                 unreserved = status.detail();
             }
-            if (!isRepeated) {
+            boolean hasFailedBefore = failsToReserve;
+            failsToReserve = status.kind() == ReservationStatus.Kind.FAILED;
+            if (isRepeated) {
+                return;
+            }
+            if (hasFailedBefore && failsToReserve) {
+                logInfo("its key still can't be reserved. " + status.detail());
+            } else {
                 LogLines.reservation(locks.node().name(), status, wait, isForStop)
                         .ifPresent(line -> write(OUTAGES, line.level(), line.text(), null));
             }
@@ -307,6 +320,15 @@ public final class SingletonReporter implements Reports {
         if (!isCurrent()) {
             endReported.await();
         }
+    }
+
+    /** Waits for at most {@code nanos}, and not for a listener that has called {@link System#exit}, because that call never returns. */
+    public void awaitEndReportedInShutdown(long nanos) throws InterruptedException {
+        Thread thread = listenerThread;
+        if (thread != null && endReported.getCount() > 0) {
+            JvmExit.ifCalledBy(thread, endReported::countDown);
+        }
+        boolean unused = endReported.await(nanos, TimeUnit.NANOSECONDS);
     }
 
     /** Waits until the log has the lines of all decisions so far. Returns false if a listener blocks that for 5 s. */
