@@ -135,6 +135,16 @@ class CallingThreadTest {
     }
 
     @Test
+    void a_data_source_below_the_pool_may_lack_an_optional_library() throws Exception {
+        hikari.setJdbcUrl(null);
+        hikari.setDataSource(PartlyLinkedSource.of(url));
+        tomcat.setDataSource(PartlyLinkedSource.of(url));
+
+        assertThat(inOneTerm(() -> detachesCommit(database))).isFalse();
+        assertThat(inOneTerm(() -> detachesCommit(TermDataSource.of(tomcat)))).isTrue();
+    }
+
+    @Test
     void the_drivers_default_query_timeout_keeps_calls_detached() throws Exception {
         hikari.addDataSourceProperty("queryTimeout", "60");
 

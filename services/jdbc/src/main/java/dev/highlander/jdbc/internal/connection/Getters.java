@@ -28,6 +28,10 @@ public enum Getters {
         return null;
     }
 
+    public boolean exists(Object on, String getter) {
+        return method(on.getClass(), getter, new Class<?>[0]) != null;
+    }
+
     /** Calls each getter on the value of the one before. */
     public @Nullable Object value(Object from, String... getters) {
         Object value = from;
@@ -75,6 +79,10 @@ public enum Getters {
                 }
             } catch (NoSuchMethodException e) {
                 // Another of these types may have it.
+            } catch (LinkageError e) { // some method of this type names a class of an absent library
+                if (this == STRICT) {
+                    throw e;
+                }
             }
         }
         return null;

@@ -52,8 +52,7 @@ final class Wrappers {
         String name = source.getClass().getName();
         return !OBSERVER.matcher(name).matches()
                 && !name.endsWith(".TermDataSource")
-                && Stream.of(source.getClass().getMethods())
-                        .noneMatch(each -> ADDRESS_GETTERS.contains(each.getName()));
+                && ADDRESS_GETTERS.stream().noneMatch(getter -> LENIENT.exists(source, getter));
     }
 
     /**
