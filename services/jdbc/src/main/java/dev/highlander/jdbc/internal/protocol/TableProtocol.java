@@ -633,10 +633,12 @@ public final class TableProtocol {
 
     /** Rule 4: a failover may lose the latest token, so the clock keeps tokens rising. */
     private long nextToken(Life present, String key, long inRow) {
-        long seen = inRow == 0 ? wanted.contest(key).highest : inRow;
+        long highest = wanted.contest(key).highest;
+        long seen = inRow == 0 ? highest : inRow;
         long clock = now.wallMicros() / 1000;
         long sent = present.raisedTokens.getOrDefault(key, seen);
-        long token = rules.nextToken(present.hasMoved ? rules.lastTokenAfterMove(seen, sent) : seen, clock);
+        boolean mayLackTerms = present.hasMoved || seen < highest;
+        long token = rules.nextToken(mayLackTerms ? rules.lastToken(seen, sent) : seen, clock);
         if (token > clock) {
             present.raisedTokens.merge(key, token, Math::max);
         }

@@ -146,8 +146,8 @@ public class TableRules {
         return true;
     }
 
-    /** Rule 13: a late release of a term that the server has lost must not match a new term of the same life. */
-    long lastTokenAfterMove(long seen, long sent) {
+    /** Rules 13 and 16: a late release of a term that was lost or deleted must not match a new term of the same life. */
+    long lastToken(long seen, long sent) {
         return Math.max(seen, sent);
     }
 

@@ -302,7 +302,7 @@ enum Mutant {
     }),
     RULE_13_USES_A_TOKEN_AGAIN(214, lease -> new TableRules(lease) {
         @Override
-        long lastTokenAfterMove(long seen, long sent) {
+        long lastToken(long seen, long sent) {
             return seen;
         }
     }),

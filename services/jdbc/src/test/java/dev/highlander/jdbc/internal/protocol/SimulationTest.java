@@ -34,12 +34,22 @@ final class SimulationTest {
     @Tag("slow")
     void never_two_copies_if_a_person_deletes_rows() {
         for (long seed = 1; seed <= Seeds.count(100, 600); seed++) {
-            SimWorld world = new SimWorld(seed, new Mistakes(), TableRules::new, seed % 2 == 0);
-            SimJudge judge = world.portable(seed % 3 / 2.0).deleting().run(60);
-            assertThat(judge.violation()).as("seed %s", seed).isEmpty();
-            assertThat(judge.idle()).as("seed %s", seed).isEmpty();
-            assertThat(judge.wrongPrevious()).as("seed %s", seed).isEmpty();
+            deleteRows(seed);
         }
+    }
+
+    /** In this world the tokens are above the clocks, and a node that has missed two deleted terms writes a lower one. */
+    @Test
+    void a_life_repeats_no_token_after_a_deletion() {
+        deleteRows(330);
+    }
+
+    private static void deleteRows(long seed) {
+        SimWorld world = new SimWorld(seed, new Mistakes(), TableRules::new, seed % 2 == 0);
+        SimJudge judge = world.portable(seed % 3 / 2.0).deleting().run(60);
+        assertThat(judge.violation()).as("seed %s", seed).isEmpty();
+        assertThat(judge.idle()).as("seed %s", seed).isEmpty();
+        assertThat(judge.wrongPrevious()).as("seed %s", seed).isEmpty();
     }
 
     /** {@code -Dsim.seed=7 -Dsim.seeds=1 -Dsim.trace=true} shows one world. */
