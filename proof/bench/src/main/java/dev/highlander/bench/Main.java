@@ -37,7 +37,7 @@ public final class Main {
             them. The words stop, kill, freeze, cut and restart choose faults instead.
             Kubernetes needs kube-apiserver and etcd on the PATH, and Redis needs valkey-server.
 
-            defaults: the same with each system's default timeout, and four faults. A round takes some 12 minutes.
+            defaults: the same with each system's default timeout, and four faults. A round takes longer.
 
             deaths: how soon a loop, a tree with a component and a running job work again after a deployment, after a kill
             with listen, after a kill and a restart, and when their node stays dead, beside the alternatives on Postgres.
