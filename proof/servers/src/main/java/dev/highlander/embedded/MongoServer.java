@@ -178,6 +178,17 @@ public final class MongoServer implements LocalServer {
     /** Stops the process until {@link #resume}. Its connections stay open. */
     public void freeze() {
         signal("STOP");
+        await("freeze", this::hasStopped);
+    }
+
+    /** On a busy machine, other threads still answer requests until the main thread takes the signal. Only Linux shows that. */
+    private boolean hasStopped() {
+        Path status = Path.of("/proc", Long.toString(pid()), "status");
+        try {
+            return !Files.exists(status) || Files.readString(status).contains("(stopped)");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     public void resume() {
