@@ -56,7 +56,8 @@ class RestartIT {
     }
 
     private static void drill(String service, String url) {
-        List<String> standbys = List.of(NONE, PRESENT, "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0");
+        List<String> standbys =
+                List.of(NONE, PRESENT, "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0", "0.12.0");
         Drills.sideBySide(standbys, standby -> {
             try (Nodes nodes = new Nodes(service, url, standby.replace('.', '-'))) {
                 double seconds = killAndRestart(nodes, standby) / 1e9;

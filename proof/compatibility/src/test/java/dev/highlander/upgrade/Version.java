@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  */
 public record Version(String name, Path jar, Path spring, List<String> options) {
     /** The release that tests run beside this version: the latest, unless {@code -Dhighlander.released} names another. */
-    public static final String TESTED = System.getProperty("highlander.released", "0.11.0");
+    public static final String TESTED = System.getProperty("highlander.released", "0.12.0");
 
     /** The commits of the releases. */
     static final Map<String, String> COMMITS = Map.ofEntries(
@@ -36,7 +36,8 @@ public record Version(String name, Path jar, Path spring, List<String> options) 
             Map.entry("0.8.0", "b2eccc5fc5874e25474e5735e133a464b8e5bdb9"),
             Map.entry("0.9.0", "bcc438782357f63cc438fa8fe796c0f4d4ed1a35"),
             Map.entry("0.10.0", "e1087b220eb71057e3aa083b34541e9f3241d5e9"),
-            Map.entry("0.11.0", "ab2caaf5fe16c6c8b6ed986469a10934f2665c67"));
+            Map.entry("0.11.0", "ab2caaf5fe16c6c8b6ed986469a10934f2665c67"),
+            Map.entry("0.12.0", "602a12c1b85dfe7c2f96c7063b9398f4ecc9342e"));
 
     private static final Path JAR = Path.of("highlander-cli", "target", "highlander.jar");
     private static final File NOTHING = new File("/dev/null");
