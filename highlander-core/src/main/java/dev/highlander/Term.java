@@ -71,8 +71,8 @@ public interface Term {
 
     /**
      * Whether this node certainly holds the key; {@link #ensureHeld()} throws if it does not. In an orderly stop, this stays true until the
-     * child has ended, so the child may finish its step. If a job's run is stopped early, as at its time limit, this becomes false for that
-     * run 3 s after its interrupt.
+     * child has ended or the key is lost, so the child may finish its step. If a job's run is stopped early, as at its time limit, this
+     * becomes false for that run 3 s after its interrupt.
      */
     boolean isHeld();
 

@@ -310,6 +310,9 @@ public final class SingletonRunner implements Child, OwnedThreads.Marking, HintE
         disturbances.recordDeadline(deadBy, leap, steps, Time.plus(now, -wakeAt));
         wakeAt = Long.MAX_VALUE;
         List<Action> actions = machine.on(event, now, deadBy, disturbances.stepped());
+        if (machine.isLost() && view.child != null) {
+            loseTerm(); // no action shows a lease that runs out during an orderly stop
+        }
         if (machine.state() != State.STOPPING && machine.state() != State.STUCK) {
             disturbances.outlasted();
         }
@@ -361,8 +364,7 @@ public final class SingletonRunner implements Child, OwnedThreads.Marking, HintE
             startChild();
         } else if (action instanceof Action.StopChild stop) {
             if (stop.why() == StopReason.LOST || stop.why() == StopReason.CONFLICT) {
-                hasLostLatestTerm = true;
-                endTerm();
+                loseTerm();
             }
             withChild(present -> present.stop(stop.why(), stop.killAt()));
         } else if (action instanceof Action.KillChild kill) {
@@ -414,6 +416,11 @@ public final class SingletonRunner implements Child, OwnedThreads.Marking, HintE
         Optional<String> named =
                 present == null ? Optional.empty() : present.term().ending();
         return named.orElse(Endings.of(why));
+    }
+
+    private void loseTerm() {
+        hasLostLatestTerm = true;
+        endTerm();
     }
 
     private void endTerm() {
