@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A call changes threads only if nothing else could end it, and never if the code below may depend on its thread. */
@@ -149,6 +150,21 @@ class CallingThreadTest {
         hikari.addDataSourceProperty("queryTimeout", "60");
 
         assertThat(inOneTerm(() -> detachesCommit(database))).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', true", "&sslmode=allow, true", "&sslMode=disable, true", "&sslmode=disable, false"})
+    void so_does_a_socket_timeout_while_it_is_set_unless_tls_is_disabled(String option, boolean detaches) throws Exception {
+        hikari.setJdbcUrl(url + "&socketTimeout=60" + option);
+        inOneTerm(() -> {
+            try (Connection connection = database.getConnection()) {
+                assertThat(isDetached(connection::commit)).isEqualTo(detaches);
+                connection.setNetworkTimeout(Runnable::run, 0);
+                assertThat(isDetached(connection::commit)).isFalse();
+                connection.setNetworkTimeout(Runnable::run, 60_000);
+                return assertThat(isDetached(connection::commit)).isEqualTo(detaches);
+            }
+        });
     }
 
     @Test

@@ -77,6 +77,24 @@ class ConnectionProxyTest {
         });
     }
 
+    @Test
+    void rows_without_a_fetch_size_can_be_read_and_leave_their_connection_intact() throws Exception {
+        try (HikariDataSource pool = new HikariDataSource()) {
+            pool.setDataSource(WrappingSource.of(PostgresServer.shared(18).url(), true));
+            pool.setMaximumPoolSize(1);
+            inOneTerm(() -> {
+                try (Connection connection = TermDataSource.of(pool).getConnection();
+                        Statement statement = connection.createStatement()) {
+                    statement.execute("create temporary table invoices (id serial)");
+                    statement.executeUpdate("insert into invoices default values", Statement.RETURN_GENERATED_KEYS);
+
+                    assertThat(statement.getGeneratedKeys().next()).isTrue();
+                    return assertThat(connection.isClosed()).isFalse();
+                }
+            });
+        }
+    }
+
     /** Callers follow such methods until they reach the driver. A proxy that returned itself would keep them in that loop. */
     @Test
     void a_pools_own_method_returns_the_connection_of_the_driver() throws Exception {

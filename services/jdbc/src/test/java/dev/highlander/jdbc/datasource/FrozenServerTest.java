@@ -116,6 +116,7 @@ class FrozenServerTest {
         LARGE_BATCH,
         STALLED_STREAM,
         QUERY_TIMEOUT,
+        SOCKET_TIMEOUT,
         OWN_CANCEL,
         OWN_CLOSE
     }
@@ -456,6 +457,8 @@ class FrozenServerTest {
             }
             if (trap == Trap.QUERY_TIMEOUT) {
                 plain.setQueryTimeout(1);
+            } else if (trap == Trap.SOCKET_TIMEOUT) {
+                connection.setNetworkTimeout(Runnable::run, 12_000);
             }
             plain.execute(trap == Trap.LONG_TEXT ? "select length('" + "x".repeat(MUCH.length) + "')" : "select 2");
         }
@@ -501,6 +504,7 @@ class FrozenServerTest {
             return stacks.entrySet().stream()
                     .filter(each -> each.getKey().getName().equals(ready.join()))
                     .map(each -> Arrays.toString(each.getValue()))
+                    .filter(stack -> trap != Trap.SOCKET_TIMEOUT || stack.contains("SSLSocketImpl.close"))
                     .anyMatch(stack -> stack.contains("NioSocketImpl")
                             || (place == Place.TAKING && stack.contains("getConnection"))
                             || stack.contains("StalledStream")

@@ -201,10 +201,10 @@ final class JdbcProxy implements InvocationHandler {
     }
 
     /** Whether the next row needs the server. A driver without a fetch size has read all rows already. */
-    private boolean fetches(ResultSet rows) throws SQLException {
+    private boolean fetches(ResultSet rows) {
         boolean usedUp = rowsAtHand == 0;
         if (rowsAtHand <= 0) {
-            int size = rows.getFetchSize();
+            int size = OwnQuestion.ask(rows, ResultSet.class, ResultSet::getFetchSize);
             rowsAtHand = size > 0 ? size : Long.MAX_VALUE;
         }
         rowsAtHand--;

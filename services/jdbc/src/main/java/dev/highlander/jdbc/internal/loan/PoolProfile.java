@@ -22,9 +22,12 @@ final class PoolProfile {
     private static final Pattern UNTESTED_SETTING = Pattern.compile(
             "(?i)\\b(socketFactory|autoReconnect\\w*|queryTimeout|allowLoadLocalInfile\\w*)=(?!false|0)");
 
+    private static final Pattern SSL_MODE = Pattern.compile("\\bsslmode=(\\w*)");
+
     private final KnownPool kind;
     private final String url;
     private final boolean hasUntestedSetting;
+    private final boolean mayBeEncrypted;
     private final AtomicBoolean hasWarned = new AtomicBoolean();
 
     /** By the name of the class below the pool. */
@@ -39,6 +42,11 @@ final class PoolProfile {
         this.hook = kind.hookIn(pool).orElse(null);
         String settings = url + " " + PoolSettings.driverPropertiesOf(pool);
         this.hasUntestedSetting = UNTESTED_SETTING.matcher(settings).find();
+        this.mayBeEncrypted = SSL_MODE.matcher(settings)
+                .results()
+                .map(mode -> !mode.group(1).equalsIgnoreCase("disable"))
+                .reduce(Boolean::logicalOr)
+                .orElse(true);
     }
 
     /** Null until {@link #read} has returned for this pool. */
@@ -86,8 +94,8 @@ final class PoolProfile {
         if (driver == null) {
             return Route.UNTESTED;
         }
-        Route tested = Route.of(kind, driver);
-        return tested.trustsAbort() && hasUntestedSetting ? new Route(Route.Detached.REMOTE, driver) : tested;
+        Route tested = Route.of(kind, driver, mayBeEncrypted);
+        return tested.trustsAbort() && hasUntestedSetting ? new Route(Route.Detached.REMOTE, driver, false) : tested;
     }
 
     void warnOnceOfCallsInPlace(DataSource pool, String key) {

@@ -1,6 +1,6 @@
 package dev.highlander.jdbc.internal.loan;
 
-import java.sql.SQLException;
+import java.sql.Connection;
 import java.sql.Statement;
 import org.jspecify.annotations.Nullable;
 
@@ -8,10 +8,11 @@ import org.jspecify.annotations.Nullable;
  * Says which calls of a connection are made on another thread. A call changes threads only if nothing else could end it.
  *
  * @param driver null if it is untested, or hidden by a wrapper
+ * @param mayCloseSlowly whether the connection is to Postgres, and may be encrypted
  */
-record Route(Detached detached, @Nullable KnownDriver driver) {
-    static final Route IN_PLACE = new Route(Detached.NONE, null);
-    static final Route UNTESTED = new Route(Detached.ALL, null);
+record Route(Detached detached, @Nullable KnownDriver driver, boolean mayCloseSlowly) {
+    static final Route IN_PLACE = new Route(Detached.NONE, null, false);
+    static final Route UNTESTED = new Route(Detached.ALL, null, false);
 
     enum Detached {
         /** The code below may depend on its thread, so only the abort can end a call. */
@@ -29,7 +30,7 @@ record Route(Detached detached, @Nullable KnownDriver driver) {
      * The table of the tested combinations. Other pools than HikariCP test or replace a connection inside the call that has failed, or let
      * the abort wait. The abort of MariaDB's driver first logs in to the silent server, and that of H2 does nothing.
      */
-    static Route of(KnownPool pool, KnownDriver driver) {
+    static Route of(KnownPool pool, KnownDriver driver, boolean mayBeEncrypted) {
         Detached detached = switch (pool) {
             case HIKARI ->
                 switch (driver) {
@@ -39,7 +40,7 @@ record Route(Detached detached, @Nullable KnownDriver driver) {
             case TOMCAT, DBCP, UNPOOLED -> Detached.REMOTE;
             case C3P0 -> Detached.REMOTE_OR_CACHED;
         };
-        return new Route(detached, driver);
+        return new Route(detached, driver, driver == KnownDriver.POSTGRES && mayBeEncrypted);
     }
 
     boolean mayDetach() {
@@ -58,7 +59,7 @@ record Route(Detached detached, @Nullable KnownDriver driver) {
     }
 
     /** Whether an abort ends this call of the current thread, unless another call holds the driver's locks or has filled the socket. */
-    boolean isAbortable(Object target, JdbcMethod method, long requestBytes) throws SQLException {
+    boolean isAbortable(Connection connection, Object target, JdbcMethod method, long requestBytes) {
         return trustsAbort()
                 && method.isOrdinary
                 // The abort of a TLS socket waits for its writer, and no abort ends the read of a stream parameter.
@@ -66,6 +67,8 @@ record Route(Detached detached, @Nullable KnownDriver driver) {
                 // An interrupt closes the socket of a virtual thread, so a graceful stop would break its statement.
                 && !Thread.currentThread().getClass().getName().equals("java.lang.VirtualThread")
                 // After its timeout, a statement awaits the answer to the driver's own cancel, even if it is aborted.
-                && !(method.executes && ((Statement) target).getQueryTimeout() != 0);
+                && !(method.executes && OwnQuestion.ask((Statement) target, Statement.class, Statement::getQueryTimeout) != 0)
+                // After a socket timeout, the close of a TLS socket waits as long again, even if it is aborted.
+                && !(mayCloseSlowly && OwnQuestion.ask(connection, Connection.class, Connection::getNetworkTimeout) != 0);
     }
 }

@@ -144,7 +144,7 @@ final class TiedConnection {
             Object target, JdbcMethod method, @Nullable Object subject, long requestBytes, Work<Optional<Object>> work)
             throws SQLException {
         scope.cutIfDue(loan);
-        boolean isAbortable = !isCut() && isUndisturbed() && route.isAbortable(target, method, requestBytes);
+        boolean isAbortable = !isCut() && isUndisturbed() && route.isAbortable(innermost(), target, method, requestBytes);
         return await(begin(target, method.name, isAbortable), () -> {
             refuseIfCut();
             borrowed = borrowed.before(method, target);
@@ -182,7 +182,7 @@ final class TiedConnection {
     void close(JdbcMethod method) throws SQLException {
         scope.cutIfDue(loan);
         cutIfOvertaken();
-        Call closing = beginClose(route.isAbortable(handle, method, 0));
+        Call closing = beginClose(route.isAbortable(innermost(), handle, method, 0));
         if (closing != null) {
             await(closing, () -> {
                 try (handle) {
@@ -265,15 +265,19 @@ final class TiedConnection {
         return present != null ? present.exception(cause) : scope.refusal();
     }
 
+    private Connection innermost() {
+        return Objects.requireNonNullElse(borrowed.driver(), handle);
+    }
+
     /** Empty if the connection does not tell it. Before the first statement, this may wait for the server. */
     String url() {
         try {
             String known = url;
-            Connection asked = route.driver() == null ? handle : Objects.requireNonNullElse(borrowed.driver(), handle);
+            Connection asked = route.driver() == null ? handle : innermost();
             return known != null
                     ? known
                     : Objects.requireNonNullElse(asked.getMetaData().getURL(), "");
-        } catch (SQLException | RuntimeException e) {
+        } catch (SQLException | RuntimeException | AbstractMethodError e) {
             Scope.LOG.log(
                     Level.DEBUG,
                     "A connection does not report its URL, so Highlander can't abort it after an outage.",
