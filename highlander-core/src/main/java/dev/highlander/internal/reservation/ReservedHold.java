@@ -4,6 +4,7 @@ import dev.highlander.internal.reservation.ReservationAction.Answers;
 import dev.highlander.internal.reservation.ReservationMachine.Deadline;
 import dev.highlander.internal.reservation.ReservationMachine.Reserving;
 import dev.highlander.internal.shared.ReservationShelf;
+import dev.highlander.internal.shared.SessionQuestion;
 import dev.highlander.internal.thread.WrongThread;
 import dev.highlander.lock.Hold;
 import dev.highlander.lock.Key;
@@ -395,6 +396,11 @@ public final class ReservedHold implements Hold, Reserver, ReservationShelf.Sour
     @Override
     public Subscription afterOutage(Consumer<Duration> listener) {
         return outageListeners.listen(listener);
+    }
+
+    @Override
+    public SessionQuestion.Answer askAboutSession(SessionQuestion question) {
+        return node.shelf.askAboutSession(question);
     }
 
     @Override

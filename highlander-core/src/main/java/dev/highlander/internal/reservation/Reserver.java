@@ -1,5 +1,6 @@
 package dev.highlander.internal.reservation;
 
+import dev.highlander.internal.shared.SessionQuestion;
 import dev.highlander.lock.Subscription;
 import java.time.Duration;
 import java.util.Optional;
@@ -67,6 +68,11 @@ public interface Reserver {
      */
     default Subscription afterOutage(Consumer<Duration> listener) {
         return () -> {};
+    }
+
+    /** Unlike the other methods, this waits for the database of the locks, and throws if the node does not reach it. */
+    default SessionQuestion.Answer askAboutSession(SessionQuestion question) {
+        return SessionQuestion.Answer.UNKNOWN;
     }
 
     /** The JDBC URL of the locks, which may hold a password. Empty if they are not in a database. */

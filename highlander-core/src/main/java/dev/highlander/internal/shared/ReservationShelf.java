@@ -12,7 +12,7 @@ import java.util.Optional;
  * The part of a lock service that reservations need: their records, which are on the {@link KeyShelf}, and the nodes that would
  * ignore them. A node carries a <em>mark</em> in the lock service if it obeys reservations.
  *
- * <p>{@link #read}, {@link #replace}, {@link #unmarkedNodes}, {@link #busySessions} and {@link #silentTransactions} block for a bounded
+ * <p>{@link #read}, {@link #replace}, {@link #unmarkedNodes}, and the three questions about sessions block for a bounded
  * time, and throw {@link dev.highlander.lock.LocksUnavailableException} with a remedy if the answer is unknown. Several threads may call
  * them at once. They work on a node without the records of jobs, create no table, and never cost a running child its key.
  * All other methods return at once.
@@ -73,6 +73,11 @@ public interface ReservationShelf extends LockScope.Source {
     /** Lists the transactions in the database of the locks that have been silent for {@code atLeast}. Empty unless that is Postgres. */
     default List<SilentTransaction> silentTransactions(Duration atLeast) {
         return List.of();
+    }
+
+    /** Each answer but {@code GONE} proves that the node has just reached its database. */
+    default SessionQuestion.Answer askAboutSession(SessionQuestion question) {
+        return SessionQuestion.Answer.UNKNOWN;
     }
 
     /** Says whether a run relies on a reservation. If so, the node reconnects without backing off, so that it sees an unmarked node in time. */

@@ -11,14 +11,14 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** A way to a server that can go silent without closing. What was sent meanwhile arrives when it is healed. */
-final class Wire implements AutoCloseable {
+public final class Wire implements AutoCloseable {
     private final ServerSocket listener;
     private final int target;
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
     private boolean silent; // guarded by this
 
     /** To that port of this machine. */
-    Wire(int target) {
+    public Wire(int target) {
         this.target = target;
         try {
             listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
@@ -28,15 +28,15 @@ final class Wire implements AutoCloseable {
         fork(this::accept);
     }
 
-    int port() {
+    public int port() {
         return listener.getLocalPort();
     }
 
-    synchronized void silence() {
+    public synchronized void silence() {
         silent = true;
     }
 
-    synchronized void heal() {
+    public synchronized void heal() {
         silent = false;
         notifyAll();
     }

@@ -18,6 +18,7 @@ import dev.highlander.lock.Locks;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import javax.sql.DataSource;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
@@ -37,7 +39,8 @@ final class GoneServerTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void the_reconnect_aborts_only_the_calls_that_wait_at_the_url_of_the_locks(boolean inTables) throws Exception {
+    void the_reconnect_aborts_only_the_calls_whose_session_at_the_url_of_the_locks_is_gone(boolean inTables)
+            throws Exception {
         String database = PostgresServer.shared(18).newDatabase();
         String direct = PostgresServer.shared(18).url(database);
         CompletableFuture<String> aborted = new CompletableFuture<>();
@@ -51,7 +54,7 @@ final class GoneServerTest {
             blocker.setAutoCommit(false);
             blocker.createStatement().execute(BLOCKS);
             String url = direct.replace(":" + nodes.server.port(), ":" + way.port());
-            pool.setJdbcUrl(url);
+            pool.setJdbcUrl(url + "&ApplicationName=" + database);
             pool.setMaximumPoolSize(1);
             Locks locks = inTables
                     ? JdbcLocks.builder().url(url).lease(Nodes.LEASE).connect()
@@ -76,6 +79,8 @@ final class GoneServerTest {
                 way.fallSilent();
                 eventually(() -> jobs.view().reservation().kind() == Kind.WITHOUT_LOCK);
                 assertThat(aborted).isNotDone();
+                nodes.execute("select pg_terminate_backend(pid) from pg_stat_activity where application_name = '"
+                        + database + "'");
                 way.admitNew();
 
                 assertThat(aborted).succeedsWithin(Nodes.TIMEOUT).isEqualTo("08003");
@@ -83,6 +88,62 @@ final class GoneServerTest {
                 assertThat(idleIsClosed).succeedsWithin(Nodes.TIMEOUT).isEqualTo(false);
                 blocker.rollback();
                 assertThat(elsewhere).succeedsWithin(Nodes.TIMEOUT).isEqualTo("ok");
+            }
+        }
+    }
+
+    /** With the role of the locks, the pool is full. Another role's sessions are hidden from the locks, so the pool has to ask. */
+    @ParameterizedTest
+    @CsvSource({"false, false", "true, false", "false, true"})
+    void a_working_statement_goes_on_while_a_lost_commit_fails_after_its_session_has_ended(
+            boolean inTables, boolean hasOtherRole) throws Exception {
+        PostgresServer server = PostgresServer.shared(18);
+        CompletableFuture<Boolean> isSilent = new CompletableFuture<>();
+        CompletableFuture<String> working = new CompletableFuture<>();
+        CompletableFuture<String> retry = new CompletableFuture<>();
+        try (OwnDatabase database = new OwnDatabase();
+                HikariDataSource pool = new HikariDataSource();
+                SilentProxy way = new SilentProxy(server.port())) {
+            database.execute("grant create on schema public to " + database.role
+                    + "; create table orders (); select pg_advisory_lock(1)");
+            String direct = server.url(database.name);
+            String url = direct.replace(":" + server.port(), ":" + way.port());
+            pool.setJdbcUrl(url);
+            pool.setMinimumIdle(0);
+            pool.setMaximumPoolSize(hasOtherRole ? 3 : 2);
+            JobSpec report = JobSpec.of(
+                    "report",
+                    Schedule.oncePerTerm(),
+                    run -> working.complete(stateOf(TermDataSource.of(pool), BLOCKS)));
+            JobSpec billing = JobSpec.of("billing", Schedule.oncePerTerm(), run -> {
+                try (Connection connection = TermDataSource.of(pool).getConnection()) {
+                    connection.setAutoCommit(false);
+                    connection.createStatement().execute("lock orders");
+                    connection.createStatement().execute("select 'locked'");
+                    isSilent.join();
+                    connection.commit();
+                } catch (SQLException e) {
+                    retry.complete(e.getSQLState() + " " + stateOf(guarded(direct), "begin; lock orders nowait"));
+                }
+            });
+            Locks locks = SessionQuestionTest.connect(
+                    hasOtherRole ? url.split("\\?", 2)[0] + "?password=x&user=" + database.role : url, inTables);
+            Highlander node = Highlander.with(locks).whenStuck(WhenStuck.REPORT);
+            try (locks;
+                    OpenSingleton jobs = (OpenSingleton) node.start(node.jobs("books", report, billing))) {
+                eventually(() -> database.ask("select query from pg_stat_activity where datname = current_database()")
+                        .containsAll(List.of(BLOCKS, "select 'locked'")));
+                eventually(() -> jobs.view().reservation().kind() == Kind.RESERVED);
+
+                way.fallSilent();
+                isSilent.complete(true);
+                eventually(() -> jobs.view().reservation().kind() == Kind.WITHOUT_LOCK);
+                way.heal();
+
+                assertThat(retry).succeedsWithin(Nodes.TIMEOUT).isEqualTo("08003 ok");
+                await().atMost(Nodes.TIMEOUT).during(Duration.ofSeconds(4)).until(() -> !working.isDone());
+                database.execute("select pg_advisory_unlock(1)");
+                assertThat(working).succeedsWithin(Nodes.TIMEOUT).isEqualTo("ok");
             }
         }
     }

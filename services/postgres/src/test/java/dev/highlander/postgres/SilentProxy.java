@@ -40,6 +40,11 @@ public final class SilentProxy implements Closeable {
         silent = true;
     }
 
+    /** Lets all connections pass again. What they have sent meanwhile is lost. */
+    void heal() {
+        silent = false;
+    }
+
     /** Lets new connections pass, as after a failover. The earlier ones stay silent. */
     synchronized void admitNew() {
         generation++;

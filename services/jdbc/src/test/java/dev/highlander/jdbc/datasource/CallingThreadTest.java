@@ -154,7 +154,8 @@ class CallingThreadTest {
 
     @ParameterizedTest
     @CsvSource({"'', true", "&sslmode=allow, true", "&sslMode=disable, true", "&sslmode=disable, false"})
-    void so_does_a_socket_timeout_while_it_is_set_unless_tls_is_disabled(String option, boolean detaches) throws Exception {
+    void so_does_a_socket_timeout_while_it_is_set_unless_tls_is_disabled(String option, boolean detaches)
+            throws Exception {
         hikari.setJdbcUrl(url + "&socketTimeout=60" + option);
         inOneTerm(() -> {
             try (Connection connection = database.getConnection()) {

@@ -7,30 +7,21 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.zaxxer.hikari.HikariDataSource;
-import dev.highlander.Term;
 import dev.highlander.embedded.MySqlServer;
 import dev.highlander.embedded.MySqlServer.Make;
-import dev.highlander.internal.reservation.Reserver;
-import dev.highlander.internal.singleton.ThreadTerms;
-import dev.highlander.lock.Subscription;
-import java.lang.reflect.Proxy;
+import dev.highlander.internal.shared.SessionQuestion;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.FutureTask;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** After a failover, the number of a run's session may be that of another session on the new primary, so no KILL may be sent. */
 @Tag("thorough")
 class MariaDbFailoverTest {
-    private volatile Consumer<Duration> reconnected;
-
     @Test
     void a_call_that_waits_after_the_reconnect_ends_without_a_kill_and_its_connection_leaves_the_pool()
             throws Exception {
@@ -42,18 +33,16 @@ class MariaDbFailoverTest {
             pool.setMaximumPoolSize(1);
             ask(admin, "select get_lock('busy', 0)");
 
-            long session = TiedConnectionTest.inOneTerm(() -> {
-                Term run = withOutages(Term.current().orElseThrow(), server.url());
-                Subscription lent = ThreadTerms.lend(run);
-                try (lent;
-                        Connection tied = TermDataSource.of(pool).getConnection()) {
+            OutlastingRun run = new OutlastingRun(server.url(), question -> SessionQuestion.Answer.GONE);
+            long session = run.execute(() -> {
+                try (Connection tied = TermDataSource.of(pool).getConnection()) {
                     long id = ask(tied, "select connection_id()");
                     FutureTask<Long> call = new FutureTask<>(() -> ask(tied, "select get_lock('busy', 600)"));
                     new Thread(call).start();
                     String waiting = "select count(*) from information_schema.processlist where state = 'User lock'";
                     await().atMost(1, MINUTES).until(() -> ask(admin, waiting) == 1);
 
-                    reconnected.accept(Duration.ZERO);
+                    run.reconnect();
 
                     assertThatThrownBy(() -> call.get(1, MINUTES)).hasMessageContaining("during an outage");
                     return id;
@@ -68,26 +57,6 @@ class MariaDbFailoverTest {
                     "select variable_value from information_schema.global_status where variable_name = 'COM_KILL'";
             assertThat(ask(admin, kills)).isZero();
         }
-    }
-
-    private Term withOutages(Term term, String urlOfLocks) {
-        Reserver reserver = new Reserver() {
-            @Override
-            public Subscription afterOutage(Consumer<Duration> listener) {
-                reconnected = listener;
-                return () -> {};
-            }
-
-            @Override
-            public Optional<String> jdbcUrl() {
-                return Optional.of(urlOfLocks);
-            }
-        };
-        return (Term) Proxy.newProxyInstance(
-                getClass().getClassLoader(),
-                new Class<?>[] {Term.class, Reserver.Source.class},
-                (self, method, arguments) ->
-                        method.getName().equals("reserver") ? reserver : method.invoke(term, arguments));
     }
 
     private static long ask(Connection connection, String query) throws SQLException {

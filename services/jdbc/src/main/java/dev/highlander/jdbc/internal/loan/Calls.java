@@ -5,7 +5,6 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 
 /** The calls of one connection that are in progress. There are several only if the application shares the connection among threads. */
 final class Calls {
@@ -36,10 +35,6 @@ final class Calls {
         return CompletableFuture.allOf(running.stream().map(call -> call.ended).toArray(CompletableFuture<?>[]::new));
     }
 
-    boolean anyBeganBefore(long nanos) {
-        return running.stream().anyMatch(call -> call.beganNanos - nanos < 0);
-    }
-
     /**
      * Ends a statement that runs in place on Postgres, before the application's {@code cancel} or {@code close} reaches the driver. The
      * driver would make that statement's thread wait for its cancel, where no abort ends the wait.
@@ -53,7 +48,7 @@ final class Calls {
             if (call.isInPlace && call.method.startsWith("execute") && (call.target == target || handle == target)) {
                 do {
                     cancel(handle, call);
-                } while (repeats && !endsSoon(call));
+                } while (repeats && !call.endsWithin(CANCEL_AGAIN_MILLIS));
                 return true;
             }
         }
@@ -73,12 +68,5 @@ final class Calls {
         } finally {
             sent.complete(true);
         }
-    }
-
-    private static boolean endsSoon(Call call) {
-        return call.ended
-                .copy()
-                .completeOnTimeout(false, CANCEL_AGAIN_MILLIS, TimeUnit.MILLISECONDS)
-                .join();
     }
 }

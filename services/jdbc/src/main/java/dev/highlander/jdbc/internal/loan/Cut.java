@@ -45,7 +45,7 @@ final class Cut {
     enum Reason {
         LOST,
         STOPPED,
-        /** A reserved run goes on, but its server may be gone. */
+        /** A reserved run goes on, but the answer to its call can no longer come. */
         OUTAGE,
         /** The next holder may start at any moment, so no time is left for a cancel. Handlers are always cut so. */
         OVERDUE
@@ -265,7 +265,7 @@ final class Cut {
                 switch (reason) {
                     case OUTAGE ->
                         "The database is back, but a call under the key " + key
-                                + " still has no answer: aborting its connection, because that server may be gone.";
+                                + " still has no answer: aborting its connection, because none is expected any more.";
                     case STOPPED -> "The time for the work under the key " + over;
                     case LOST, OVERDUE -> "This node's ownership of the key " + over;
                 });

@@ -67,8 +67,10 @@ record Route(Detached detached, @Nullable KnownDriver driver, boolean mayCloseSl
                 // An interrupt closes the socket of a virtual thread, so a graceful stop would break its statement.
                 && !Thread.currentThread().getClass().getName().equals("java.lang.VirtualThread")
                 // After its timeout, a statement awaits the answer to the driver's own cancel, even if it is aborted.
-                && !(method.executes && OwnQuestion.ask((Statement) target, Statement.class, Statement::getQueryTimeout) != 0)
+                && !(method.executes
+                        && OwnQuestion.ask((Statement) target, Statement.class, Statement::getQueryTimeout) != 0)
                 // After a socket timeout, the close of a TLS socket waits as long again, even if it is aborted.
-                && !(mayCloseSlowly && OwnQuestion.ask(connection, Connection.class, Connection::getNetworkTimeout) != 0);
+                && !(mayCloseSlowly
+                        && OwnQuestion.ask(connection, Connection.class, Connection::getNetworkTimeout) != 0);
     }
 }

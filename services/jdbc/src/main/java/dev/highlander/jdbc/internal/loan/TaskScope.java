@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The scope of a job's run, or of the loops under one key. It cuts their connections as soon as the term ends.
  *
- * <p>A reserved run keeps its term through a failover, so it could wait for the old server for ever. Its connection is therefore also cut
- * if it has the URL of the locks, and still waits in a call from before the node has reconnected.
+ * <p>A reserved run keeps its term through a failover, so it could wait for the old server for ever. So {@link LateAnswer} watches each
+ * call from before the node has reconnected, if its connection has the URL of the locks.
  */
 public final class TaskScope extends Scope {
     /** How often the term is polled, because no stop hook runs when a child ends by itself, or loses its key during an orderly stop. */
@@ -163,19 +163,24 @@ public final class TaskScope extends Scope {
         long atNanos = System.nanoTime() - ago.toNanos();
         for (Loan loan : loans) {
             TiedConnection connection = loan.connection();
-            if (connection != null && connection.calls.anyBeganBefore(atNanos)) {
-                DetachedCall.THREADS.execute(() -> cutAfterOutage(connection, atNanos));
+            if (connection == null) {
+                continue;
+            }
+            for (Call call : connection.calls.list()) {
+                if (call.beganNanos - atNanos < 0 && !call.isWatched.getAndSet(true)) {
+                    DetachedCall.THREADS.execute(() -> awaitLateAnswer(connection, call));
+                }
             }
         }
     }
 
-    private void cutAfterOutage(TiedConnection connection, long reconnectedNanos) {
+    private void awaitLateAnswer(TiedConnection connection, Call call) {
         if (urlOfLocks != null
                 && PublicUrl.isSame(urlOfLocks, connection.url())
                 // A call in place ends only by an abort, which this driver must not send to a new server.
-                && (connection.route.mayDetach() || !Abort.killsBySessionNumber(connection.handle))
-                && connection.calls.anyBeganBefore(reconnectedNanos)) {
-            cut(connection, Cut.Reason.OUTAGE);
+                && (connection.route.mayDetach() || !Abort.killsBySessionNumber(connection.handle))) {
+            CallSession session = new CallSession(reserver, connection, call);
+            new LateAnswer(connection, call, session, () -> cut(connection, Cut.Reason.OUTAGE)).await();
         }
     }
 

@@ -1,7 +1,9 @@
 package dev.highlander.jdbc.internal.loan;
 
 import dev.highlander.internal.reservation.Reserver;
+import dev.highlander.internal.shared.SessionQuestion;
 import dev.highlander.internal.singleton.TermFence;
+import dev.highlander.jdbc.internal.connection.BackendPid;
 import dev.highlander.jdbc.internal.loan.DetachedCall.Work;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
@@ -20,6 +22,8 @@ final class TiedConnection {
         OPEN,
         /** The child is closing the connection, which may need an answer from the server. */
         CLOSING,
+        /** The connection counts as cut, but neither its cancel nor its abort has begun. */
+        WITHHELD,
         CUT,
         /** The connection no longer belongs to the term, and another thread may use it by now. */
         UNTIED
@@ -109,7 +113,8 @@ final class TiedConnection {
     }
 
     boolean isCut() {
-        return state == State.CUT;
+        State present = state;
+        return present == State.CUT || present == State.WITHHELD;
     }
 
     boolean isTied() {
@@ -144,7 +149,8 @@ final class TiedConnection {
             Object target, JdbcMethod method, @Nullable Object subject, long requestBytes, Work<Optional<Object>> work)
             throws SQLException {
         scope.cutIfDue(loan);
-        boolean isAbortable = !isCut() && isUndisturbed() && route.isAbortable(innermost(), target, method, requestBytes);
+        boolean isAbortable =
+                !isCut() && isUndisturbed() && route.isAbortable(innermost(), target, method, requestBytes);
         return await(begin(target, method.name, isAbortable), () -> {
             refuseIfCut();
             borrowed = borrowed.before(method, target);
@@ -286,14 +292,44 @@ final class TiedConnection {
         }
     }
 
+    /** A wrapper is not asked, because on this thread it may lead to another session. */
+    int backendPid() {
+        return borrowed.isWrapped() && borrowed.driver() == null ? SessionQuestion.NO_PID : BackendPid.of(innermost());
+    }
+
+    /** Whether nobody can use the session any more. False if that is unknown. */
+    boolean isDriverClosed() {
+        Connection driver = borrowed.driver();
+        try {
+            return driver != null && driver.isClosed();
+        } catch (SQLException | RuntimeException e) {
+            return false;
+        }
+    }
+
+    /**
+     * Refuses further calls and keeps the connection out of its pool, but lets the present calls wait until {@link #cut}, which must follow.
+     * Returns false if it is too late for that.
+     */
+    synchronized boolean withhold() {
+        if (state != State.OPEN) {
+            return false;
+        }
+        cut = new Cut(scope.term.key(), Cut.Reason.OUTAGE, borrowed, calls, false);
+        state = State.WITHHELD;
+        return true;
+    }
+
     /** Returns at once. Does nothing if the connection is cut or untied already. */
     void cut(Cut.Reason reason, long cancelMillis) {
         Cut made;
         synchronized (this) {
-            if (state != State.OPEN && state != State.CLOSING) {
+            if (state == State.CUT || state == State.UNTIED) {
                 return;
             }
-            made = new Cut(scope.term.key(), reason, borrowed, calls, state == State.CLOSING);
+            made = state == State.WITHHELD
+                    ? Objects.requireNonNull(cut)
+                    : new Cut(scope.term.key(), reason, borrowed, calls, state == State.CLOSING);
             cut = made;
             state = State.CUT;
         }

@@ -7,6 +7,8 @@
  *   <li>A {@code TiedConnection} knows the calls in progress, which {@code JdbcProxy} reports. {@code Cut} cancels and aborts them.
  *   <li>{@code Route} says which calls need a {@code DetachedCall}. {@code PoolProfile} chooses it, from the facts in {@code KnownPool},
  *       {@code KnownDriver} and {@code Wrappers}.
+ *   <li>{@code LateAnswer} watches a call that has outlasted an outage, until its {@code CallSession} is gone or its
+ *       {@code AnswerDeadline} is over.
  *   <li>{@code Fence} marks transactions, and {@code Clearing} ends those of earlier terms.
  * </ul>
  */

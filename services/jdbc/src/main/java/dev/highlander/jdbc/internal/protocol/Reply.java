@@ -1,5 +1,6 @@
 package dev.highlander.jdbc.internal.protocol;
 
+import dev.highlander.internal.shared.SessionQuestion;
 import dev.highlander.internal.shared.SilentTransaction;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Holder;
@@ -61,6 +62,8 @@ public sealed interface Reply {
     record BusySessions(Map<String, String> descriptions) implements Reply {}
 
     record SilentTransactions(List<SilentTransaction> found) implements Reply {}
+
+    record AboutSession(SessionQuestion.Answer answer) implements Reply {}
 
     /** A question about reservations has no answer now. Only the caller has a problem, so no other request is delayed. */
     record Unusable(Problem problem) implements Reply {}

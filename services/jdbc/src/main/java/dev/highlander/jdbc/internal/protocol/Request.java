@@ -1,5 +1,6 @@
 package dev.highlander.jdbc.internal.protocol;
 
+import dev.highlander.internal.shared.SessionQuestion;
 import java.util.List;
 import java.util.Map;
 
@@ -120,4 +121,6 @@ public sealed interface Request {
     record ReadBusySessions(long number) implements AboutReservations {}
 
     record ReadSilentTransactions(long number, long silenceMillis) implements AboutReservations {}
+
+    record AskAboutSession(long number, SessionQuestion question) implements AboutReservations {}
 }

@@ -1,6 +1,7 @@
 package dev.highlander.jdbc.internal.session;
 
 import dev.highlander.internal.shared.LockScope;
+import dev.highlander.internal.shared.ServerHistory;
 import dev.highlander.internal.thread.WrongThread;
 import dev.highlander.jdbc.internal.connection.Connector;
 import dev.highlander.jdbc.internal.connection.LogIns;
@@ -81,6 +82,7 @@ public final class JdbcSession {
     public final Lifelines lifelines;
 
     private final NodeJobRecords jobRecords;
+    final ServerHistory servers;
     private final TableRules rules;
     private final Time time;
     private final Connector connector;
@@ -139,6 +141,7 @@ public final class JdbcSession {
         this.time = time;
         this.connector = connector;
         this.identity = identity;
+        this.servers = new ServerHistory(time);
         this.logIns = new LogIns(time, connector, identity.name());
         this.jobRecords = new NodeJobRecords(
                 connector,
@@ -449,6 +452,7 @@ public final class JdbcSession {
         if (done.reply() instanceof Reply.ServerRead looked) {
             longestLease = looked.server().longestLease();
             hasLookedOnLink = true;
+            servers.saw(identity.isPortable() ? null : looked.server().incarnation());
             location = done.place();
             placed.countDown();
         }

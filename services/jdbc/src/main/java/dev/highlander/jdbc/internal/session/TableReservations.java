@@ -2,6 +2,7 @@ package dev.highlander.jdbc.internal.session;
 
 import dev.highlander.internal.shared.LockScope;
 import dev.highlander.internal.shared.ReservationShelf;
+import dev.highlander.internal.shared.SessionQuestion;
 import dev.highlander.internal.shared.SilentTransaction;
 import dev.highlander.jdbc.internal.connection.Connector;
 import dev.highlander.jdbc.internal.protocol.Event;
@@ -66,6 +67,13 @@ record TableReservations(JdbcSession session, TableRules rules, Connector connec
     @Override
     public void reconnectUrgently(boolean isUrgent) {
         session.on(new Event.Urgency(isUrgent));
+    }
+
+    @Override
+    public SessionQuestion.Answer askAboutSession(SessionQuestion question) {
+        return session.servers.hasChangedWithin(question.callAge())
+                ? SessionQuestion.Answer.GONE
+                : ((Reply.AboutSession) ask(number -> new Request.AskAboutSession(number, question))).answer();
     }
 
     @Override

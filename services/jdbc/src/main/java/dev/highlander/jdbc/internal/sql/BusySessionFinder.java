@@ -1,7 +1,9 @@
 package dev.highlander.jdbc.internal.sql;
 
 import dev.highlander.internal.shared.PostgresSessionQuery;
+import dev.highlander.internal.shared.SessionQuestion;
 import dev.highlander.internal.shared.SilentTransaction;
+import dev.highlander.jdbc.internal.connection.BackendPid;
 import dev.highlander.jdbc.internal.protocol.Reply;
 import dev.highlander.jdbc.internal.sql.TableSql.Sql;
 import dev.highlander.lock.Condition.Problem;
@@ -53,6 +55,18 @@ record BusySessionFinder(Statements sqlExecutor) {
         } catch (SQLException e) {
             return refusalReply(e);
         }
+    }
+
+    /** Other databases than Postgres get a query too, because its reply proves that the node is connected. */
+    SessionQuestion.Answer answer(SessionQuestion question) throws SQLException {
+        if (sqlExecutor.dialect() != Dialect.POSTGRES) {
+            sqlExecutor.tryToExecute("select id from highlander_server");
+            return SessionQuestion.Answer.UNKNOWN;
+        }
+        Sql query = Sql.of(question.postgresQuery(BackendPid.of(sqlExecutor.connection())));
+        return sqlExecutor.tryToQuery(query, row -> SessionQuestion.Answer.valueOf(row.getString(1))).stream()
+                .findFirst()
+                .orElse(SessionQuestion.Answer.FORBIDDEN);
     }
 
     /** Throws only errors that concern the locks too, because an exception ends the connection. */

@@ -189,6 +189,8 @@ public final class Tables {
             return new BusySessionFinder(statements).busySessions();
         } else if (request instanceof Request.ReadSilentTransactions read) {
             return new BusySessionFinder(statements).silentTransactions(read.silenceMillis());
+        } else if (request instanceof Request.AskAboutSession ask) {
+            return new Reply.AboutSession(new BusySessionFinder(statements).answer(ask.question()));
         } else if (request instanceof Request.Load) {
             return load();
         } else if (request instanceof Request.CountJobs) {

@@ -3,7 +3,9 @@ package dev.highlander.postgres.internal.job;
 import dev.highlander.internal.shared.LockScope;
 import dev.highlander.internal.shared.PostgresSessionQuery;
 import dev.highlander.internal.shared.ReservationShelf;
+import dev.highlander.internal.shared.SessionQuestion;
 import dev.highlander.internal.shared.SilentTransaction;
+import dev.highlander.jdbc.internal.connection.BackendPid;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.Key;
@@ -11,11 +13,13 @@ import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.lock.Namespace;
 import dev.highlander.postgres.internal.protocol.LockId;
 import dev.highlander.postgres.internal.session.PostgresSession;
+import dev.highlander.postgres.internal.session.Problems;
 import dev.highlander.postgres.internal.session.Query;
 import dev.highlander.postgres.internal.session.ReservationMark;
 import dev.highlander.postgres.internal.session.ReservationTables;
 import dev.highlander.postgres.internal.session.SessionSettings;
 import dev.highlander.spi.NoteBoard;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -179,6 +183,24 @@ public final class PostgresReservations implements ReservationShelf {
     @Override
     public void reconnectUrgently(boolean isUrgent) {
         session.reconnectUrgently(isUrgent);
+    }
+
+    @Override
+    public SessionQuestion.Answer askAboutSession(SessionQuestion question) {
+        return session.await((mark, on) -> {
+            if (session.servers.hasChangedWithin(question.callAge())) {
+                return SessionQuestion.Answer.GONE;
+            }
+            try {
+                return SessionQuestion.Answer.valueOf(Query.texts(on, question.postgresQuery(BackendPid.of(on)))
+                        .get(0));
+            } catch (SQLException e) {
+                if (Problems.isOfConnection(e)) {
+                    throw e;
+                }
+                return SessionQuestion.Answer.FORBIDDEN;
+            }
+        });
     }
 
     @Override

@@ -43,6 +43,7 @@ public final class Admission {
     private int backend;
     private boolean showsLog;
     private @Nullable Places places;
+    private @Nullable String serverStart;
 
     /** {@code failing} belongs to {@link Batch}, and is the same for all sessions of a node. */
     Admission(
@@ -65,12 +66,14 @@ public final class Admission {
      *
      * @param backend the number of the session's backend
      * @param timeline how to read the timeline of the server
+     * @param serverStart when the server has started, or null if it refuses to tell
      * @param ledger the ledger that the session keeps, or null
      */
     record Admitted(
             int backend,
             Timeline timeline,
             Places places,
+            @Nullable String serverStart,
             @Nullable LedgerAccess ledger) {}
 
     /**
@@ -118,6 +121,10 @@ public final class Admission {
                 "select " + Timeline.OF_LOG.sql() + " where not pg_is_in_recovery()",
                 List.of(),
                 rows -> showsLog = rows.next());
+        batch.attempt(
+                "select extract(epoch from pg_postmaster_start_time())::text",
+                List.of(),
+                rows -> serverStart = rows.next() ? rows.getString(1) : null);
         mark.checkRights(batch);
         neighbours.findTables(batch);
         batch.send();
@@ -138,7 +145,7 @@ public final class Admission {
         ledger.prepare(batch);
         batch.sendOnce();
         Places known = Objects.requireNonNull(places);
-        return new Admitted(backend, timeline, known, ledger.admit(known.database(), migrations));
+        return new Admitted(backend, timeline, known, serverStart, ledger.admit(known.database(), migrations));
     }
 
     /** Refuses other databases that speak the protocol of Postgres. Their advisory locks may not be exclusive. */

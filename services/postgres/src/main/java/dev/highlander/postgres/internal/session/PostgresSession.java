@@ -3,6 +3,7 @@ package dev.highlander.postgres.internal.session;
 import dev.highlander.internal.lifeline.Announcement;
 import dev.highlander.internal.lifeline.AnnouncementFormat;
 import dev.highlander.internal.lifeline.ProcessInstanceId;
+import dev.highlander.internal.shared.ServerHistory;
 import dev.highlander.internal.thread.Daemons;
 import dev.highlander.internal.thread.Untraced;
 import dev.highlander.internal.thread.WrongThread;
@@ -83,6 +84,7 @@ public final class PostgresSession implements Runnable {
     public final MessageBoard messages = new MessageBoard(this::send, () -> {}, Intervals.ANSWER_TIME);
     public final NoteBoard notes = new NoteBoard(new NoteStore(), this::recall);
     public final Migrations migrations;
+    public final ServerHistory servers;
     private final NodeNotes nodeNotes;
     private final ProtocolRunner runner;
     private final Lifelines lifelines;
@@ -168,6 +170,7 @@ public final class PostgresSession implements Runnable {
         this.node = settings.node();
         this.time = time;
         this.migrations = new Migrations(settings.pool(), time);
+        this.servers = new ServerHistory(time);
         this.logIns = new LogIns(connector, settings, time);
         PostgresProtocol protocol = new PostgresProtocol(
                 lease, settings.leaseLock(), () -> ThreadLocalRandom.current().nextDouble());
@@ -537,6 +540,7 @@ public final class PostgresSession implements Runnable {
             String url =
                     Objects.requireNonNullElse(link.connection().getMetaData().getURL(), "");
             jdbcUrl = Optional.of(url);
+            servers.saw(admitted.serverStart());
             if (listens) {
                 lifelines.connected(url);
             }

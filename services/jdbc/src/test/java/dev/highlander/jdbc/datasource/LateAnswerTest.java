@@ -1,0 +1,129 @@
+package dev.highlander.jdbc.datasource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.zaxxer.hikari.HikariDataSource;
+import dev.highlander.embedded.PostgresServer;
+import dev.highlander.internal.shared.SessionQuestion;
+import dev.highlander.internal.shared.SessionQuestion.Answer;
+import dev.highlander.jdbc.Wire;
+import dev.highlander.jdbc.internal.connection.BackendPid;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** A run's transaction ends in a call that does not reach Postgres, although its node has reconnected. */
+@Tag("thorough")
+@Execution(ExecutionMode.CONCURRENT)
+class LateAnswerTest {
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+    private final PostgresServer server = PostgresServer.shared(18);
+    private final Wire wire = new Wire(server.port());
+    private final HikariDataSource pool = new HikariDataSource();
+    private final CompletableFuture<Answer> afterTheTest = new CompletableFuture<>();
+    private final CompletableFuture<String> outcome = new CompletableFuture<>();
+    private volatile OutlastingRun run;
+    private volatile int pid;
+
+    @AfterEach
+    void close() {
+        afterTheTest.complete(Answer.UNKNOWN);
+        wire.close();
+        pool.close();
+    }
+
+    @Test
+    void the_call_fails_even_if_the_end_of_its_session_hangs() throws Exception {
+        assertThat(outcomeOfCommit(question -> question.ends() ? afterTheTest.join() : Answer.SILENT))
+                .isEqualTo("08003");
+    }
+
+    @Test
+    void a_lost_key_ends_the_call_while_a_question_hangs() throws Exception {
+        assertThat(outcomeOfCommit(question -> {
+                    run.loseKey();
+                    return afterTheTest.join();
+                }))
+                .isEqualTo("08003");
+    }
+
+    @Test
+    void a_connection_whose_answer_arrives_during_the_end_of_its_session_is_not_lent_again() throws Exception {
+        outcomeOfCommit(question -> {
+            if (question.ends()) {
+                wire.heal();
+                return afterTheTest.join();
+            }
+            return Answer.SILENT;
+        });
+
+        try (Connection next = pool.getConnection()) {
+            assertThat(BackendPid.of(next)).isNotEqualTo(pid);
+        }
+    }
+
+    @Test
+    void a_close_that_waits_for_its_rollback_loses_its_session_too() throws Exception {
+        assertThat(outcomeOf(connection -> connection, this::askServer)).isEqualTo("08003");
+
+        await().atMost(TIMEOUT).until(() -> askServer(new SessionQuestion(pid, Duration.ZERO, false)) == Answer.GONE);
+    }
+
+    private String outcomeOfCommit(Function<SessionQuestion, Answer> locks) throws Exception {
+        return outcomeOf(connection -> connection::commit, locks);
+    }
+
+    private String outcomeOf(Function<Connection, AutoCloseable> ending, Function<SessionQuestion, Answer> locks)
+            throws Exception {
+        pool.setJdbcUrl(server.url(wire.port()));
+        pool.setMaximumPoolSize(1);
+        run = new OutlastingRun(pool.getJdbcUrl(), locks);
+        return run.execute(() -> {
+            try (Connection connection = TermDataSource.of(pool).getConnection()) {
+                connection.setAutoCommit(false);
+                pid = Integer.parseInt(valueOf(connection, "select pg_backend_pid()"));
+                wire.silence();
+                new Thread(() -> call(ending.apply(connection))).start();
+                await().atMost(TIMEOUT).until(() -> {
+                    run.reconnect(); // repeated, because only a call that has begun is watched
+                    return outcome.isDone();
+                });
+                return outcome.join();
+            }
+        });
+    }
+
+    private void call(AutoCloseable ending) {
+        try {
+            ending.close();
+            outcome.complete("ok");
+        } catch (Exception e) {
+            outcome.complete(e instanceof SQLException failure ? failure.getSQLState() : e.toString());
+        }
+    }
+
+    private Answer askServer(SessionQuestion question) {
+        try (Connection direct = server.connect("postgres")) {
+            return Answer.valueOf(valueOf(direct, question.postgresQuery(BackendPid.of(direct))));
+        } catch (SQLException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    private static String valueOf(Connection connection, String query) throws SQLException {
+        try (ResultSet row = connection.createStatement().executeQuery(query)) {
+            assertThat(row.next()).isTrue();
+            return row.getString(1);
+        }
+    }
+}
