@@ -10,6 +10,7 @@ import dev.highlander.lock.Subscription;
 import dev.highlander.postgres.internal.protocol.LogInLimit;
 import dev.highlander.postgres.internal.session.Admission;
 import dev.highlander.postgres.internal.session.Connector;
+import dev.highlander.postgres.internal.session.LoginRotation;
 import dev.highlander.postgres.internal.session.Problems;
 import dev.highlander.postgres.internal.session.Query;
 import dev.highlander.postgres.internal.session.RefusedException;
@@ -27,6 +28,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
@@ -55,6 +57,7 @@ public final class JobConnection implements AutoCloseable {
     private final Connector connector;
     private final Lease limits;
     private final LongSupplier sessions;
+    private final Consumer<String> denied;
     private final boolean isVisitor;
     private final LogInLimit logInLimit;
     private final ThreadPoolExecutor worker;
@@ -67,6 +70,7 @@ public final class JobConnection implements AutoCloseable {
 
     private long session;
     private int backend;
+    private String user = "";
     /** The time until which records count as locked. Only the thread of this connection uses it. */
     private long lockedUntil = System.nanoTime();
 
@@ -80,21 +84,23 @@ public final class JobConnection implements AutoCloseable {
      *
      * @param lease decides the time limits, which are never shorter than those of the default lease
      * @param sessions changes with each session of the node's locks. This connection follows, because that may be on a new primary
+     * @param denied gets the user of this connection if that lacks a right, or no longer exists
      */
-    public JobConnection(Connector connector, String name, Lease lease, LongSupplier sessions) {
-        this(connector, name, lease, sessions, false);
+    public JobConnection(Connector connector, String name, Lease lease, LongSupplier sessions, Consumer<String> denied) {
+        this(connector, name, lease, sessions, denied, false);
     }
 
     /** For a program that is not a node. */
     JobConnection(Connector connector, String name, Lease lease) {
-        this(connector, name, lease, () -> 0, true);
+        this(connector, name, lease, () -> 0, user -> {}, true);
     }
 
-    private JobConnection(Connector connector, String name, Lease lease, LongSupplier sessions, boolean isVisitor) {
+    private JobConnection(Connector connector, String name, Lease lease, LongSupplier sessions, Consumer<String> denied, boolean isVisitor) {
         this.isVisitor = isVisitor;
         this.connector = connector.forVisitor(name);
         this.limits = lease.nanos() > Lease.DEFAULT.nanos() ? lease : Lease.DEFAULT;
         this.sessions = sessions;
+        this.denied = denied;
         this.logInLimit = new LogInLimit(limits);
         this.worker = Daemons.pool(
                 1,
@@ -127,6 +133,11 @@ public final class JobConnection implements AutoCloseable {
                 busy = true;
                 try {
                     return carryOut(work);
+                } catch (SQLException | RefusedException e) {
+                    if (link != null && LoginRotation.isDenial(e)) {
+                        denied.accept(user);
+                    }
+                    throw e;
                 } finally {
                     busy = false;
                 }
@@ -252,6 +263,7 @@ public final class JobConnection implements AutoCloseable {
                     "An earlier write of a job's record still waits for a synchronous standby.",
                     "Bring the standby back, or remove it from synchronous_standby_names."));
         }
+        user = LoginRotation.userOf(connection);
         backend = connection.unwrap(PGConnection.class).getBackendPID();
         Map<String, String> settings = ServerSettings.useful(limits);
         settings.remove("client_connection_check_interval"); // some platforms refuse it

@@ -5,6 +5,7 @@ import dev.highlander.postgres.internal.protocol.LogInLimit;
 import dev.highlander.postgres.internal.url.PoolSetup;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.LongSupplier;
 import org.postgresql.PGConnection;
@@ -33,6 +34,11 @@ public interface Connector {
     /** Returns a connector to the same server that another thread may use. The server shows its sessions as {@code name}. */
     default Connector forVisitor(String name) {
         return this;
+    }
+
+    /** The user of the next connection, if that is known. This may wait for the application's provider of credentials. */
+    default Optional<String> presentUser() {
+        return Optional.empty();
     }
 
     /** The address of the server, without secrets. */

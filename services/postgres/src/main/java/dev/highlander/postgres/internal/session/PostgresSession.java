@@ -85,6 +85,7 @@ public final class PostgresSession implements Runnable {
     public final NoteBoard notes = new NoteBoard(new NoteStore(), this::recall);
     public final Migrations migrations;
     public final ServerHistory servers;
+    public final LoginRotation rotation;
     private final NodeNotes nodeNotes;
     private final ProtocolRunner runner;
     private final Lifelines lifelines;
@@ -135,7 +136,7 @@ public final class PostgresSession implements Runnable {
 
     /** {@code isAwaited} says that the asker only waits for the answer, and has no callback. */
     private record Question<T>(Errand<T> errand, CompletableFuture<T> answer, boolean isAwaited) {
-        void ask(SessionConnection present) throws SQLException {
+        void ask(SessionConnection present, Consumer<Throwable> failed) throws SQLException {
             if (answer.isCancelled() && isAwaited) {
                 return;
             }
@@ -144,11 +145,13 @@ public final class PostgresSession implements Runnable {
                 tell(asker -> asker.complete(found));
             } catch (RefusedException e) {
                 tell(asker -> asker.completeExceptionally(e));
+                failed.accept(e);
             } catch (Throwable t) {
                 tell(asker -> asker.completeExceptionally(t));
                 if (!(t instanceof SQLException e) || Problems.isOfConnection(e)) {
                     throw t;
                 }
+                failed.accept(t);
             }
         }
 
@@ -171,6 +174,7 @@ public final class PostgresSession implements Runnable {
         this.time = time;
         this.migrations = new Migrations(settings.pool(), time);
         this.servers = new ServerHistory(time);
+        this.rotation = new LoginRotation(connector, settings, time, this::wake);
         this.logIns = new LogIns(connector, settings, time);
         PostgresProtocol protocol = new PostgresProtocol(
                 lease, settings.leaseLock(), () -> ThreadLocalRandom.current().nextDouble());
@@ -206,9 +210,9 @@ public final class PostgresSession implements Runnable {
         return longestLease;
     }
 
-    /** A number that changes with each new session. */
+    /** A number that changes with each new session, and with each new login that the other connections should take. */
     public long generation() {
-        return connectedAt;
+        return connectedAt + rotation.provenLogins();
     }
 
     /** Waits until a first session has been admitted, but at most {@code millis}. */
@@ -443,7 +447,7 @@ public final class PostgresSession implements Runnable {
         if (question == null) {
             return false;
         }
-        question.ask(present);
+        question.ask(present, rotation::failedInSession);
         runner.heard(present.notifications());
         return true;
     }
@@ -502,6 +506,7 @@ public final class PostgresSession implements Runnable {
             }
         }
         try {
+            Optional.ofNullable(rotation.takeAcceptedLink()).ifPresent(Connector.Link::abort);
             lifelines.close();
             become(Condition.closed());
         } finally {
@@ -512,7 +517,8 @@ public final class PostgresSession implements Runnable {
 
     private void runSession() throws Exception {
         long timeoutMillis = logIns.limitMillis();
-        Connector.Link link = logIns.urgently(() -> {
+        Connector.Link rotated = rotation.takeAcceptedLink();
+        Connector.Link link = rotated != null ? rotated : logIns.urgently(() -> {
             doInbox();
             if (hasReservedRun && !runner.takesBack()) {
                 refuseQuestions(notConnected()); // these attempts may go on for minutes
@@ -561,6 +567,7 @@ public final class PostgresSession implements Runnable {
             runner.connected(admitted.backend(), admitted.ledger());
             nodeNotes.connected();
             mark.admitted();
+            rotation.admitted(made.plain(), admitted.ledger(), mark.isHeld());
             readsToWarmUp = LockRequests.WARM_UPS;
             connection = made;
             connectedAt = time.nanos();
@@ -619,6 +626,9 @@ public final class PostgresSession implements Runnable {
                 continue;
             }
             watch(); // only when idle, so that it delays no takeover
+            if (!closing && !runner.takesBack()) {
+                rotation.endSessionIfDue(runner::needsThisSession);
+            }
             if (neighbours.isLookDue() && !closing) {
                 lookAtTables(present.plain());
                 continue; // a check may be due
@@ -649,6 +659,9 @@ public final class PostgresSession implements Runnable {
         } else {
             neighbours.look(on);
             mark.review(on);
+            if (mark.hasLostRights()) {
+                rotation.deniedInSession();
+            }
         }
     }
 
@@ -711,7 +724,7 @@ public final class PostgresSession implements Runnable {
             mark.review(present.plain()); // finds the tables, or logs why this node has no mark
         }
         Question<?> question = awaited(reading(NO_RECORD));
-        question.ask(present);
+        question.ask(present, rotation::failedInSession);
         readsToWarmUp = question.answer.isCompletedExceptionally() ? 0 : readsToWarmUp - 1;
         return true;
     }

@@ -127,8 +127,17 @@ public final class ProtocolRunner {
 
     private void claimed(long claim, Key key, LockId lock, boolean dies) {
         claims.put(claim, new Claimed(key, lock));
-        // Other programs may use a numeric key, and they take it without a settle.
-        on(new Event.Claim(claim, lock, dies, !stopsOnOutage && key instanceof Key.Named));
+        on(new Event.Claim(claim, lock, dies, canTakeBack(key)));
+    }
+
+    /** Other programs may use a numeric key, and they take it without a settle. */
+    private boolean canTakeBack(Key key) {
+        return !stopsOnOutage && key instanceof Key.Named;
+    }
+
+    /** Whether the end of this session would end a hold for good. */
+    boolean needsThisSession() {
+        return grantsByHold.values().stream().anyMatch(granted -> !canTakeBack(granted.hold.key()));
     }
 
     private void withdrawn(long claim) {

@@ -72,6 +72,8 @@ public final class ReservationMark {
     /** Whether the mark was lost or changed, and the other nodes have not yet had a whole settle to notice that. */
     private boolean settles;
 
+    private boolean hasEverHeld;
+    private boolean wasDenied;
     private long missingSince;
     private @Nullable Problem logged;
 
@@ -128,7 +130,17 @@ public final class ReservationMark {
             missingSince = time.nanos();
         }
         held = next;
+        hasEverHeld |= next != null;
         digest.accept(next == null ? List.of() : List.of(next));
+    }
+
+    boolean isHeld() {
+        return held != null;
+    }
+
+    /** Whether the latest review has found that this role is gone, or has lost the rights for its mark. */
+    boolean hasLostRights() {
+        return wasDenied || (hasEverHeld && held == null);
     }
 
     private boolean isCurrent() {
@@ -148,11 +160,13 @@ public final class ReservationMark {
     /** Adapts the mark to new tables and changed rights. This happens regularly, so that the settle after a change rarely delays a takeover. */
     void review(Connection on) throws SQLException {
         endSettleIfDue();
+        wasDenied = false;
         try {
             tables.search(on);
             followTables(on);
         } catch (SQLException e) {
             Problems.rethrowIfOfConnection(e);
+            wasDenied = LoginRotation.isDenial(e);
             if (isDenied(e)) {
                 change(on, null);
                 logLack(Problems.of(e, "this server"));

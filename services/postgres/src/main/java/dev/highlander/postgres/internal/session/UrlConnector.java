@@ -219,6 +219,11 @@ public final class UrlConnector implements Connector {
     }
 
     @Override
+    public Optional<String> presentUser() {
+        return Optional.ofNullable(PGProperty.USER.getOrNull(source.get().logIn(more)));
+    }
+
+    @Override
     public PoolSetup pool() {
         return pool;
     }
