@@ -70,6 +70,7 @@ final class Connections extends TCP {
     private volatile @Nullable ServerSocket port;
 
     Connections() {
+        setBundler(new ForgetfulBundler());
         setSocketFactory(new DefaultSocketFactory() {
             @Override
             public ServerSocket createServerSocket(String name) throws IOException {

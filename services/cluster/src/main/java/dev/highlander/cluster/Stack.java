@@ -12,7 +12,6 @@ import org.jgroups.protocols.FD_ALL3;
 import org.jgroups.protocols.FRAG2;
 import org.jgroups.protocols.MERGE3;
 import org.jgroups.protocols.TCP;
-import org.jgroups.protocols.TCPPING;
 import org.jgroups.protocols.TP;
 import org.jgroups.protocols.UNICAST3;
 import org.jgroups.protocols.VERIFY_SUSPECT2;
@@ -110,9 +109,6 @@ final class Stack {
     }
 
     static Discovery list(List<InetSocketAddress> peers) {
-        TCPPING ping = new TCPPING();
-        ping.setPortRange(0);
-        ping.setInitialHosts(peers);
-        return ping;
+        return new ListDiscovery(peers);
     }
 }
