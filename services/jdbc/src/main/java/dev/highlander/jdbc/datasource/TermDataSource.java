@@ -24,8 +24,8 @@ import javax.sql.DataSource;
  * highlander.run("relay", term -> relay(database, term));
  * }</pre>
  *
- * <p>A job's run can {@linkplain dev.highlander.Highlander#outlast outlast} a failover. If the locks have the same URL, a call that still
- * waits when the node has reconnected is aborted too. That run may take a new connection.
+ * <p>A job's run can {@linkplain dev.highlander.Highlander#outlast outlast} a failover. If the locks have the same URL, a call from
+ * before the reconnect is aborted too, once its answer can no longer come. That run may take a new connection.
  *
  * <p>The wrapper affects only connections that the {@linkplain Term#current() child's own threads} take, and those of listeners and
  * pollers in Spring Boot. No connection needs a {@code socketTimeout}.
