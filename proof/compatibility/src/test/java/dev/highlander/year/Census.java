@@ -1,0 +1,81 @@
+package dev.highlander.year;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.sun.management.UnixOperatingSystemMXBean;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
+import javax.management.ObjectName;
+
+/** What this JVM and its database keep: the live objects of each class, threads, descriptors and stored rows. */
+record Census(Map<String, Long> objects, long threads, long descriptors, long rows) {
+    private static final Pattern CLASS = Pattern.compile("(?m)^ *\\d+: +(\\d+) +\\d+ +(\\S+)");
+
+    /** Pools of threads and connections differ by a few from one moment to the next. */
+    private static final int FEW = 20;
+
+    interface Round {
+        void run(int number) throws Exception;
+    }
+
+    /**
+     * Takes a census after {@code rounds}, and another after ten times as many. It fails if any class has gained an object in every other
+     * round, or if anything else has grown by more than a few.
+     *
+     * @param settle how long the second census may be repeated, because some things are kept for a time
+     */
+    static void assertNothingGrows(String name, int rounds, Round round, Callable<Long> rows, Duration settle) throws Exception {
+        take(rows); // loads its own classes
+        for (int i = 0; i < rounds; i++) {
+            round.run(i);
+        }
+        Census early = take(rows);
+        System.out.println(name + ", after " + rounds + " rounds: " + early);
+        for (int i = rounds; i < 10 * rounds; i++) {
+            round.run(i);
+        }
+        System.out.println(name + ", after " + 10 * rounds + " rounds: " + take(rows));
+        await().pollInSameThread().pollInterval(Duration.ofSeconds(5)).atMost(settle).untilAsserted(() -> {
+            Census late = take(rows);
+            Map<String, Long> growth = new TreeMap<>(late.objects);
+            growth.replaceAll((type, count) -> count - early.objects.getOrDefault(type, 0L));
+            growth.values().removeIf(more -> more < 9L * rounds / 2);
+            assertThat(growth).as("further objects").isEmpty();
+            assertThat(late.threads).as("threads").isLessThan(early.threads + FEW);
+            assertThat(late.descriptors).as("descriptors").isLessThan(early.descriptors + FEW);
+            assertThat(late.rows).as("rows").isLessThan(early.rows + FEW);
+            System.out.println(name + ", at rest: " + late);
+        });
+    }
+
+    /** Leaves out the thousands of classes with few objects, because a list of them would itself look like growth. */
+    private static Census take(Callable<Long> rows) throws Exception {
+        Object histogram = ManagementFactory.getPlatformMBeanServer()
+                .invoke(
+                        new ObjectName("com.sun.management:type=DiagnosticCommand"),
+                        "gcClassHistogram",
+                        new Object[] {new String[0]},
+                        new String[] {String[].class.getName()});
+        Map<String, Long> objects = new TreeMap<>();
+        CLASS.matcher(histogram.toString())
+                .results()
+                .filter(line -> Long.parseLong(line.group(1)) > 100)
+                .forEach(line -> objects.merge(line.group(2), Long.parseLong(line.group(1)), Long::sum));
+        assertThat(objects).containsKey(String.class.getName());
+        return new Census(
+                objects,
+                ManagementFactory.getThreadMXBean().getThreadCount(),
+                ((UnixOperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean()).getOpenFileDescriptorCount(),
+                rows.call());
+    }
+
+    @Override
+    public String toString() {
+        return objects.values().stream().mapToLong(count -> count).sum() + " objects, " + threads + " threads, " + descriptors + " descriptors, " + rows + " rows";
+    }
+}
