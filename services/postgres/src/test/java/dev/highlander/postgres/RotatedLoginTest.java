@@ -58,6 +58,7 @@ public final class RotatedLoginTest {
             database.execute("create role " + login + " login password 'x' in role " + database.role);
         }
         database.openLedger();
+        database.execute("drop table " + database.ledger); // the tables of jobs stay
         pool.setJdbcUrl(database.url().jdbcUrl());
         pool.setUsername(first);
         pool.setPassword("x");
@@ -74,8 +75,8 @@ public final class RotatedLoginTest {
     @CsvSource({"true, false, false", "false, false, true", "true, true, false", "true, true, true"})
     void jobs_go_on_and_a_loop_keeps_its_term(boolean drops, boolean setsRole, boolean keepsLedger) throws Exception {
         pool.setConnectionInitSql(setsRole ? "set role " + database.role : null);
-        if (!keepsLedger) {
-            database.execute("drop table " + database.ledger);
+        if (keepsLedger) {
+            database.openLedger();
         }
         start(builder -> keepsLedger ? builder.ledger() : builder, Key.of("loop"));
 
@@ -88,7 +89,7 @@ public final class RotatedLoginTest {
 
     @Test
     void a_node_without_runs_follows_too() throws Exception {
-        start(PostgresLocks.Builder::ledger, Key.of("loop"));
+        start(builder -> builder, Key.of("loop"));
         job.close();
 
         rotate(true);
@@ -100,7 +101,7 @@ public final class RotatedLoginTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void the_session_stays_until_the_new_login_works(boolean canLogIn) throws Exception {
-        start(PostgresLocks.Builder::ledger, Key.of("loop"));
+        start(builder -> builder, Key.of("loop"));
         database.execute(canLogIn ? "revoke " + database.role + " from " + second : "alter role " + second + " nologin");
         int asked = pool.questions.get();
 
@@ -116,7 +117,6 @@ public final class RotatedLoginTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void it_also_stays_while_it_holds_a_key_that_cannot_be_taken_back(boolean isNumber) throws Exception {
-        database.execute("drop table " + database.ledger);
         start(builder -> isNumber ? builder : builder.stopOnOutage(), isNumber ? Key.number(7) : Key.of("loop"));
 
         rotate(false);
@@ -131,7 +131,7 @@ public final class RotatedLoginTest {
 
     @Test
     void a_provider_that_hangs_costs_no_key() throws Exception {
-        start(PostgresLocks.Builder::ledger, Key.of("loop"));
+        start(builder -> builder, Key.of("loop"));
         pool.answers = new CompletableFuture<>();
         int asked = pool.questions.get();
 

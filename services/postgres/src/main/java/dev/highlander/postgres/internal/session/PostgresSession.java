@@ -691,6 +691,9 @@ public final class PostgresSession implements Runnable {
             Optional<Problem> met = present.requests().takeObstacle();
             if (met.isPresent()) {
                 obstacle.met(met.get(), time.nanos());
+                if (met.get().code().equals("LEDGER_PRIVILEGE")) {
+                    rotation.deniedInSession();
+                }
             } else if (request instanceof Request.AnnounceTerms && interrupted.isEmpty() && runner.isAnnouncing()) {
                 obstacle.overcome();
                 showCondition();
