@@ -649,7 +649,6 @@
                   <param>*CronAgainstCronUtilsTest</param>
                   <param>*SoakTest</param>
                   <param>*FuzzTest</param>
-                  <param>*TlcTest</param>
                   <param>*SpecificationTest</param>
                   <param>*TimelinesTest</param>
                 </excludedTestClasses>

@@ -22,7 +22,6 @@
     <pekko.version>1.7.0</pekko.version>
     <fabric8.version>8.0.0</fabric8.version>
     <spring-data-redis.version>4.0.6</spring-data-redis.version>
-    <jmh.version>1.37</jmh.version>
   </properties>
 
   <dependencyManagement>
@@ -253,15 +252,10 @@
       <artifactId>highlander-cluster</artifactId>
     </dependency>
 
-    <!-- What a decision costs. -->
     <dependency>
       <groupId>dev.highlander</groupId>
       <artifactId>highlander-postgres</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.openjdk.jmh</groupId>
-      <artifactId>jmh-core</artifactId>
-      <version>${jmh.version}</version>
+      <scope>runtime</scope>
     </dependency>
 
     <dependency>
@@ -279,28 +273,6 @@
   <build>
     <finalName>highlander-bench</finalName>
     <plugins>
-      <!-- Besides the checks of all modules: what JMH runs is made of its annotations. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <proc>full</proc>
-          <annotationProcessors>
-            <annotationProcessor>org.openjdk.jmh.generators.BenchmarkProcessor</annotationProcessor>
-          </annotationProcessors>
-          <annotationProcessorPaths combine.children="append">
-            <path>
-              <groupId>org.openjdk.jmh</groupId>
-              <artifactId>jmh-generator-annprocess</artifactId>
-              <version>${jmh.version}</version>
-            </path>
-          </annotationProcessorPaths>
-          <compilerArgs combine.children="append">
-            <!-- The processor claims its own annotations only. -->
-            <arg>-Xlint:-processing</arg>
-          </compilerArgs>
-        </configuration>
-      </plugin>
       <!-- target/highlander-bench.jar with target/lib beside it. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

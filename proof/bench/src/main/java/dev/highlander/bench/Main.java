@@ -13,7 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
-/** Prints how Highlander compares with others, how long a first handover takes, or what jobs, keys and decisions cost. */
+/** Prints how Highlander compares with others, how long a first handover takes, or what jobs and keys cost. */
 public final class Main {
     private static final String HELP = """
             usage: highlander bench [--rounds N [WORD...]]
@@ -25,7 +25,6 @@ public final class Main {
                    highlander bench first [N [WORD...]]
                    highlander bench keys [N...]
                    highlander bench items [N]
-                   highlander bench decisions [options of JMH]
 
             Without a word it causes the same faults for several ways to run one job on three nodes. On Postgres:
             Highlander's locks and tables, a plain pg_advisory_lock, Spring Integration and ShedLock. On Kubernetes:
@@ -64,8 +63,6 @@ public final class Main {
 
             items: the throughput of Term.forEach and of invokeAll, with items of 1 ms on eight threads. N rounds, 10 unless
             given, which takes two minutes.
-
-            decisions: what the pure decisions cost, measured by JMH. Some five minutes.
             """;
 
     private Main() {}
@@ -98,8 +95,6 @@ public final class Main {
             Costs.run(Costs.named(List.of(rest)));
         } else if (what.equals("items") && (rest.length == 0 || rest[0].matches("[1-9]\\d{0,3}"))) {
             Items.run(times(rest, 10));
-        } else if (what.equals("decisions")) {
-            org.openjdk.jmh.Main.main(rest);
         } else if (args.length == 0
                 || (what.equals("--rounds") && rest.length >= 1 && rest[0].matches("[1-9]\\d{0,3}"))) {
             compare(Comparison.atEqualTimeouts(), times(rest, 3), words(rest));

@@ -6,7 +6,7 @@ import java.util.EnumSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Each name has the number of a rule, and a mistake. The model is {@code proof/spec/HighlanderTable.tla}. */
+/** Each name has the number of a rule, and a mistake. The rules are in {@code proof/spec/table.md}. */
 @SuppressWarnings("ImmutableEnumChecker") // they hold no state
 enum Mutant {
     // In the model: reinsert

@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
 
-/** Plausible mistakes, one rule dropped in each. The model is {@code proof/spec/HighlanderPg.tla}. */
+/** Plausible mistakes, one rule dropped in each. The rules are in {@code proof/spec/README.md}. */
 final class SimMutants {
     private SimMutants() {}
 

@@ -62,9 +62,7 @@ class SpecificationTest {
         List<MatchResult> names = NAME.matcher(read()).results().toList();
         assertThat(names).hasSizeGreaterThan(20);
         for (MatchResult name : names) {
-            if (!name.group(2).equals("tla")) {
-                assertThat(membersOf(find(name.group(1)))).as(name.group(1)).contains(name.group(2));
-            }
+            assertThat(membersOf(find(name.group(1)))).as(name.group(1)).contains(name.group(2));
         }
     }
 }
