@@ -91,6 +91,8 @@ import org.jspecify.annotations.Nullable;
  *       interrupts: see {@link Term#onStop} and {@link #whenStuck}. After a freeze that outlasts the lease, the task has only 50 ms.
  *   <li><b>Call {@link Term#ensureHeld()} right before each step that two nodes must not both take.</b> A frozen process can wake up after
  *       another node has taken over, and that call then throws.
+ *   <li><b>Expect a late commit.</b> An old copy's commit can arrive after the next copy has started, even if {@code ensureHeld()} has
+ *       passed. {@code docs/data.md} has the remedies.
  *   <li><b>Be safe to repeat.</b> A node can crash after it has sent a mail and before it has noted that.
  * </ul>
  *
@@ -104,7 +106,8 @@ import org.jspecify.annotations.Nullable;
  *       machine or in the same pod ends that wait. {@link #outlast} has the reason, and changes the time.
  *   <li>After the crash of a {@linkplain ChildSpec#component component}, the key waits about a minute: see
  *       {@link ChildSpec#outageGrace(Duration)}.
- *   <li>The very first start waits 12.5 s, because an earlier copy might still be running somewhere. Lock files never wait.
+ *   <li>The very first start waits 12.5 s, because an earlier copy might still be running somewhere. On Postgres without a ledger, so
+ *       does each start while no other node is up. Lock files never wait.
  * </ul>
  *
  * <h2>Settings return a copy</h2>

@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 
 /** Warns of a new job that may be an old one under another name. Used within the work of {@link JobStorage}. */
 final class GoneJobs {
-    /** All new jobs of one start share a reading of the store. A start ends when no new job has come for this long. */
+    /** How long after a new job the list of stored jobs is reused, so that an application with many new jobs reads it only once. */
     private static final long FRESH_NANOS = 10_000_000_000L;
 
     private final Time time;

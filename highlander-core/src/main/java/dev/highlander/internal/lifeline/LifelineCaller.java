@@ -38,7 +38,7 @@ public final class LifelineCaller {
 
     /** The node for which this thread asks. All calls come from this thread. */
     public interface Owner {
-        /** All processes of a watched text are certainly dead. */
+        /** Lets the node skip its wait for a holder, because all processes in that holder's announcement are certainly dead. */
         void dead(String announcement);
 
         /** The run may be dead. */

@@ -4,7 +4,7 @@ import dev.highlander.lock.Claimant;
 
 /** A claimant whose holds are {@link ReservedHold}s. No method may block. */
 public interface ReservingClaimant extends Claimant {
-    /** The deadline of the hold has fallen, but still leaves the time for a stop. */
+    /** Asks the claimant to set its timer again, because the child must now be down sooner. There is still time for a stop. */
     void deadlineFell();
 
     /** The child should stop in order, because the term has no lock, and the outcome of its last run is stored. */

@@ -141,7 +141,10 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
         new StopHooks(spec.id(), time, hooks, why, ask).start();
     }
 
-    /** Lets each child in the tree use its own outage grace. Call this before the stop or the kill that has these times. */
+    /**
+     * Tells a tree the deadlines of its stop after a lost key, so that each child can use its own outage grace. Call this before that stop
+     * or kill.
+     */
     void announce(OutageStop stop) {
         isInInheritedOutageGrace = spec.outageGrace().isEmpty();
         scope.announce(stop);

@@ -4,6 +4,8 @@
  * <p>Safety rests on {@code SingletonMachine} and {@code SingletonRunner}, so read these two first. No other class here knows the runner.
  * It publishes its state in a {@code SingletonView}, and calls the packages above through {@code Reports} and {@code Hints}.
  *
+ * <p>Comments that cite a rule, such as 4 or G7, refer to {@code proof/spec/reservation.md}.
+ *
  * <p>One term goes like this:
  *
  * <ol>

@@ -29,7 +29,7 @@ public final class ClusterBuilder {
     private static final int PORTS = 8;
 
     /** The default address of the first node of a machine. */
-    private static final HostPort FIRST = new HostPort("localhost", HostPort.DEFAULT_PORT);
+    private static final HostPort DEFAULT_BIND = new HostPort("localhost", HostPort.DEFAULT_PORT);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final int MIN_SECRET_LENGTH = 16;
@@ -272,7 +272,7 @@ public final class ClusterBuilder {
                     null,
                     session -> new Link(Forks.make(base, cluster), base, cluster, session));
         }
-        HostPort address = bind == null ? FIRST : bind;
+        HostPort address = bind == null ? DEFAULT_BIND : bind;
         String where = cluster + " at " + address;
         ClusterSecret shared = secret;
         Supplier<List<Protocol>> own = transport;
@@ -312,8 +312,8 @@ public final class ClusterBuilder {
         List<HostPort> others = names.isEmpty() ? peers : names;
         if (others.isEmpty()) {
             boolean isFound =
-                    FIRST.andNext(PORTS).stream().map(HostPort::numeric).anyMatch(own.numeric()::equals);
-            return isFound ? null : own.andNextText(PORTS) + " and " + FIRST.andNextText(PORTS);
+                    DEFAULT_BIND.andNext(PORTS).stream().map(HostPort::numeric).anyMatch(own.numeric()::equals);
+            return isFound ? null : own.andNextText(PORTS) + " and " + DEFAULT_BIND.andNextText(PORTS);
         }
         return isHidden && others.equals(List.of(own))
                 ? null
@@ -360,7 +360,7 @@ public final class ClusterBuilder {
             return null;
         }
         ClusterSecret shared = secret;
-        List<HostPort> own = bind == null ? FIRST.andNext(PORTS) : List.of(bind);
+        List<HostPort> own = bind == null ? DEFAULT_BIND.andNext(PORTS) : List.of(bind);
         return new RemoteDirectory(
                 namespace,
                 () -> format(cluster, shared),
@@ -394,7 +394,7 @@ public final class ClusterBuilder {
     private List<HostPort> addressesForVisitors() {
         List<HostPort> first = new ArrayList<>(names.isEmpty() ? peers : DnsDiscovery.lookUp(names));
         if (peers.isEmpty() && names.isEmpty()) {
-            first.addAll(FIRST.andNext(PORTS));
+            first.addAll(DEFAULT_BIND.andNext(PORTS));
         }
         return first.stream().map(HostPort::numeric).toList();
     }
@@ -480,7 +480,7 @@ public final class ClusterBuilder {
 
     /** The ports of this machine where a node without peers searches for others. */
     static List<HostPort> searchedPorts(HostPort own) {
-        return Stream.of(own, FIRST)
+        return Stream.of(own, DEFAULT_BIND)
                 .flatMap(first -> first.andNext(PORTS).stream())
                 .distinct()
                 .toList();

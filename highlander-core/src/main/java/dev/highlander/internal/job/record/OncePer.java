@@ -54,7 +54,7 @@ public record OncePer(Duration window, Instant tick) {
                 .filter(run -> run.outcome() == Outcome.SUCCEEDED);
     }
 
-    /** A row of the ledger lacks how long its process has waited, and whether it ran by hand. The record may have both. */
+    /** Looks up a run of the ledger in the job's record, because only the record says how long it waited and whether it ran by hand. */
     private static Optional<Success> completed(Success row, JobRecord record) {
         RunRecord same = successes(record)
                 .filter(run -> run.token() == row.token)

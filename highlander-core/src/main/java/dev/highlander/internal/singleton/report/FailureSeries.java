@@ -30,7 +30,7 @@ record FailureSeries(
     private static final Duration QUIET_UNTIL_OVER = Duration.ofMinutes(2);
 
     /** With polls this far apart the last one decides, because three polls of a nightly poller take three days. */
-    private static final Duration LONG_INTERVAL = Duration.ofHours(1);
+    private static final Duration RARE_POLL_INTERVAL = Duration.ofHours(1);
 
     FailureSeries afterFailure(long now, String rootCause, Optional<Duration> interval, boolean isOfHandler) {
         return isOver(now)
@@ -68,6 +68,6 @@ record FailureSeries(
     }
 
     private boolean pollsRarely() {
-        return pollInterval.orElse(Duration.ZERO).compareTo(LONG_INTERVAL) >= 0;
+        return pollInterval.orElse(Duration.ZERO).compareTo(RARE_POLL_INTERVAL) >= 0;
     }
 }

@@ -149,11 +149,11 @@ public final class PostgresReservations implements ReservationShelf {
     }
 
     private Map<Integer, String> listUnmarkedNodes(boolean reviewsFirst) {
-        ReservationMark.Look look = session.await((mark, on) -> mark.listUnmarkedNodes(on, reviewsFirst));
-        if (look.unmarked().isEmpty()) {
-            agreed = look.mark();
+        ReservationMark.Listing listing = session.await((mark, on) -> mark.listUnmarkedNodes(on, reviewsFirst));
+        if (listing.unmarked().isEmpty()) {
+            agreed = listing.mark();
         }
-        return look.unmarked();
+        return listing.unmarked();
     }
 
     @Override

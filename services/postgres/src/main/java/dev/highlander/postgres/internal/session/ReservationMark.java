@@ -261,13 +261,13 @@ public final class ReservationMark {
     }
 
     /** The names of the namespace's nodes that lack {@code mark}, by their backends. */
-    public record Look(LockId mark, Map<Integer, String> unmarked) {}
+    public record Listing(LockId mark, Map<Integer, String> unmarked) {}
 
     /**
      * Lists the connected nodes whose mark differs from this node's. If this node has no mark, it compares them with the mark of a node that may
      * use all tables, so it lists itself too.
      */
-    public Look listUnmarkedNodes(Connection on, boolean reviewsFirst) throws SQLException {
+    public Listing listUnmarkedNodes(Connection on, boolean reviewsFirst) throws SQLException {
         if (reviewsFirst) {
             review(on);
         }
@@ -280,6 +280,6 @@ public final class ReservationMark {
             String name = session.getValue();
             names.put(session.getKey(), name.isEmpty() ? "backend " + session.getKey() : DatabaseEncoding.nodeOf(name));
         }
-        return new Look(own, names);
+        return new Listing(own, names);
     }
 }

@@ -28,7 +28,7 @@ final class Life {
     long showsBy = Long.MAX_VALUE;
 
     /** Whether the latest list was asked for after the creation was answered. */
-    boolean precedesList;
+    boolean existedAtListRequest;
     /** Whether such a list has arrived. A view that lacks the record then shows that it has vanished. */
     boolean isListed;
 

@@ -137,7 +137,7 @@ public class StoreProtocol {
             hasListed = true;
             if (life != null) {
                 // A list that began before the creation may lack the life, although it exists.
-                life.isListed = life.precedesList;
+                life.isListed = life.existedAtListRequest;
             }
         }
     }
@@ -275,7 +275,7 @@ public class StoreProtocol {
             followedAt = now;
             if (present != null) {
                 present.showsBy = NEVER;
-                present.precedesList = present.latest != null;
+                present.existedAtListRequest = present.latest != null;
             }
             actions.add(new Action.Follow(++viewNumber));
         }
