@@ -41,6 +41,8 @@ class ExamplesTest {
                 org.springframework.context.Lifecycle consumer;
                 String url;
                 ZoneId zone;
+                static void fetchMail() {}
+                static void sendMail() {}
                 static void relay(Term term) {}
                 static void relay(DataSource database, Term term) {}
                 static void report(Instant tick) {}
