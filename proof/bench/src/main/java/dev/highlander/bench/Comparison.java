@@ -58,7 +58,7 @@ final class Comparison {
     private final List<Fault> kinds;
     private final Function<Rival, Duration> timeout;
 
-    Comparison(List<Fault> kinds, Function<Rival, Duration> timeout) {
+    private Comparison(List<Fault> kinds, Function<Rival, Duration> timeout) {
         this.kinds = kinds;
         this.timeout = timeout;
     }

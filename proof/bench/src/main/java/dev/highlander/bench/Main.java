@@ -32,7 +32,7 @@ public final class Main {
             and Pekko's cluster singleton. Each is told to give up a holder that has been silent for 10 s.
             Up to five faults, each N times, 3 unless given; a round takes some 8 minutes. Then it prints what the
             judge found in the logs of all processes: medians of times, and the longest time for which two worked at
-            once ("for good": until one was killed, after 4 s). With words, only the rows whose title contains one of
+            once ("beyond the fault": still 4 s after its end). With words, only the rows whose title contains one of
             them. The words stop, kill, freeze, cut and restart choose faults instead.
             Kubernetes needs kube-apiserver and etcd on the PATH, and Redis needs valkey-server.
 

@@ -73,7 +73,7 @@ final class Table {
         if (longest == 0) {
             return "**0**";
         }
-        return longest >= Comparison.LOOK * 9 / 10 ? "for good" : time(longest);
+        return longest >= Comparison.LOOK * 9 / 10 ? "beyond the fault" : time(longest);
     }
 
     private static String time(long nanos) {

@@ -9,28 +9,24 @@ import java.util.stream.Stream;
 /** Each name has the number of a rule, and a mistake. The rules are in {@code proof/spec/table.md}. */
 @SuppressWarnings("ImmutableEnumChecker") // they hold no state
 enum Mutant {
-    // In the model: reinsert
     RULE_1_INSERTS_AGAIN(4, lease -> new TableRules(lease) {
         @Override
         boolean mayInsertAgain() {
             return true;
         }
     }),
-    // In the model: trustReply
     RULE_2_TRUSTS_FROM_THE_REPLY_ON(5, lease -> new TableRules(lease) {
         @Override
         Moment trustedFrom(Moment sent, Moment received) {
             return received;
         }
     }),
-    // In the model: anyReply
     RULE_2_TAKES_ANY_REPLY_FOR_A_CONFIRMATION(8, lease -> new TableRules(lease) {
         @Override
         boolean isConfirmed(long rows) {
             return true;
         }
     }),
-    // In the model: noLeaseCheck
     RULE_3_STARTS_WITHOUT_A_LOOK_AT_THE_LEASE(63, new Mistakes() {
         @Override
         boolean startsOnlyWhileTheLeaseLasts() {
@@ -43,77 +39,66 @@ enum Mutant {
             return false;
         }
     }),
-    // In the model: byeEarly
     RULE_3_DELETES_ITS_ROW_BEFORE_THE_CHILD_IS_DOWN(1, lease -> new TableRules(lease) {
         @Override
         boolean mayLeave(int holds) {
             return true;
         }
     }),
-    // In the model: startOnSend
     RULE_4_STARTS_BEFORE_THE_REPLY(1, new Mistakes() {
         @Override
         boolean startsAfterTheReply() {
             return false;
         }
     }),
-    // In the model: takeHeld
     RULE_4_TAKES_A_KEY_THAT_IS_HELD(1, new Mistakes() {
         @Override
         boolean takesOnlyFreeKeys() {
             return false;
         }
     }),
-    // In the model: noToken
     RULE_4_DOES_NOT_COMPARE_THE_TOKEN(9, new Mistakes() {
         @Override
         boolean takeComparesTheToken() {
             return false;
         }
     }),
-    // In the model: tokenPlusOne
     RULE_4_ADDS_ONE_TO_THE_TOKEN(4, lease -> new TableRules(lease) {
         @Override
         long nextToken(long seen, long clockMillis) {
             return seen + 1;
         }
     }),
-    // In the model: releaseEarly
     RULE_5_RELEASES_BEFORE_THE_CHILD_IS_DOWN(1, new Mistakes() {
         @Override
         boolean releasesAfterTheChildIsDown() {
             return false;
         }
     }),
-    // In the model: reuse
     RULE_5_RUNS_A_TOKEN_AGAIN(1, new Mistakes() {
         @Override
         boolean runsNoTokenAgain() {
             return false;
         }
     }),
-    // In the model: releaseNoToken
     RULE_5_RELEASES_WITHOUT_THE_TOKEN(47, new Mistakes() {
         @Override
         boolean releaseComparesTheToken() {
             return false;
         }
     }),
-    // In the model: QeqL
     RULE_6_WAITS_ONE_LEASE_ONLY(12, lease -> new TableRules(lease) {
         @Override
         public long deadAfter(long itsLease) {
             return itsLease;
         }
     }),
-    // In the model: watchFromSend
     RULE_6_COUNTS_FROM_THE_SENDING(131, lease -> new TableRules(lease) {
         @Override
         long watchedFrom(Moment sent, Moment received) {
             return sent.at();
         }
     }),
-    // In the model: fenceNoBeat
     RULE_6_DOES_NOT_LOOK_AT_THE_BEAT(
             1,
             lease -> new TableRules(lease) {
@@ -128,35 +113,30 @@ enum Mutant {
                     return false;
                 }
             }),
-    // In the model: beatAnywhere
     RULE_7_BEATS_ON_WHATEVER_SERVER_ANSWERS(46, new Mistakes() {
         @Override
         boolean beatNamesTheServer() {
             return false;
         }
     }),
-    // In the model: takeAnywhere
     RULE_7_TAKES_ON_WHATEVER_SERVER_ANSWERS(1455, new Mistakes() {
         @Override
         boolean takeNamesTheServer() {
             return false;
         }
     }),
-    // In the model: noWait
     RULE_8_DOES_NOT_WAIT(23, lease -> new TableRules(lease) {
         @Override
         long firstWait(Server server) {
             return 0;
         }
     }),
-    // In the model: sameIdentity
     RULE_8_KEEPS_ITS_NAME_WHERE_COMMITS_ARE_LOST(104, new Mistakes() {
         @Override
         boolean serverHasANewNameAfterEachStart() {
             return false;
         }
     }),
-    // In the model: ret-fast
     RULE_8_TRUSTS_SETTLED_WHERE_A_NAME_COMES_BACK(259, new Mistakes() {
         @Override
         boolean knowsThatNamesComeBack() {

@@ -45,7 +45,7 @@ final class CertificateMutants {
         all.put(
                 "takes the death of whoever was at an address for that of who is there now",
                 new Listening(ByAddress::new, CERTIFICATES, Flaw.NONE));
-        // Rule 8; in the model: CertWaitsLinger
+        // Rule 8
         all.put(
                 "closes its listener before its child is down",
                 new Listening(PostgresProtocol::new, CERTIFICATES, Flaw.CLOSED_BEFORE_THE_CHILD));

@@ -21,16 +21,16 @@ final class SimLedgerMutants {
         SimOptions kept = SimOptions.real().kept(Kept.ALWAYS);
         SimOptions switched = SimOptions.real().kept(Kept.SWITCHED);
         all.put("reads the ledger before it has the lock", new Mutant(kept.protocol(ReadBeforeTheGrant::new), 438));
-        // Rule 7; in the model: LedgerTL = FALSE
+        // Rule 7
         all.put("goes by a row of another timeline", new Mutant(kept.rules(new AnyTimeline()), 2679));
         all.put("takes any row for the end of its term", new Mutant(kept.rules(new AnyRowEndsTerm()), 80));
         // Tokens
         all.put("takes the previous token from another timeline", new Mutant(kept.rules(new AnyPrevious()), 53));
-        // Rule 7; in the model: LedgerNodes
+        // Rule 7
         all.put(
                 "is let in without the ledger",
                 new Mutant(kept.mistake(Mistake.LETS_A_NODE_IN_THAT_KEEPS_NO_LEDGER), 0));
-        // Rule 7; in the model: GuardHeld = FALSE
+        // Rule 7
         all.put(
                 "writes clean to whatever term is last",
                 new Mutant(kept.unguarded().mistake(Mistake.CLEAN_OF_WHATEVER_TERM_IS_LAST), 53));

@@ -44,51 +44,51 @@ final class SimMutants {
 
     private static void ofTheProtocol(Map<String, Mutant> all) {
         SimOptions real = real();
-        // Rule 5; in the model: MNoSettle
+        // Rule 5
         all.put("starts without a settle", new Mutant(real.rules(new NoSettle()), 0));
-        // Rule 5; in the model: Q = L
+        // Rule 5
         all.put(
                 "settles for one lease only",
                 new Mutant(real.rules(new SettleTooShort()).grim(), 49));
-        // Rule 5; in the model: MSettleFromSend
+        // Rule 5
         all.put(
                 "settles from the sending of the try",
                 new Mutant(real.rules(new SettleFromSending()).grim(), 49));
-        // Rule 5; in the model: MSettleFromOldSession
+        // Rule 5
         all.put(
                 "settles from its connection on",
                 new Mutant(real.protocol(Remembering.protocols(SettleFromConnecting::new)), 1));
-        // Rule 5; in the model: MSettleFromOldSession
+        // Rule 5
         all.put(
                 "carries a settle over to another hold",
                 new Mutant(real.protocol(Remembering.protocols(SettleCarriedOver::new)), 17));
-        // Rule 5; in the model: MNoSettle
+        // Rule 5
         all.put(
                 "does not settle after its own session was ended",
                 new Mutant(real.protocol(Remembering.protocols(NoSettleAfterEnd::new)), 0));
-        // Rule 6; in the model: MTrustReply
+        // Rule 6
         all.put("trusts from the reply on", new Mutant(real.rules(new TrustFromReply()), 17));
         // Rule 6
         all.put("does not look at what a check says", new Mutant(real.rules(new ChecksIgnored()), 6));
         // Rule 6
         all.put("takes any reply for a check", new Mutant(real.protocol(AnyReplyIsACheck::new), 17));
-        // Rule 1; in the model: MEvidenceKept
+        // Rule 1
         all.put("keeps evidence over a reconnect", new Mutant(real.rules(new EvidenceKept()), 8));
         // Rule 1
         all.put("takes any clean for evidence, whatever ran since", new Mutant(real.rules(new RunNotHeard()), 11));
         // Rule 1
         all.put("takes a settle for the end of a term", new Mutant(real.rules(new SettleEndsTerm()), 37));
-        // Rule 1; in the model: MNoOwnRead
+        // Rule 1
         all.put("does not wait for its mark", new Mutant(real.protocol(MarkNotAwaited::new), 23));
-        // Rule 1; in the model: MNoOwnRead
+        // Rule 1
         all.put("takes another's mark for its own", new Mutant(real.rules(new AnyMark()), 174));
-        // Rule 3; in the model: CleanWhen = "any"
+        // Rule 3
         all.put("says clean of a term that never ran", new Mutant(real.rules(new CleanBeforeRun()), 835));
         // Rule 3
         all.put("says clean of an earlier session's term", new Mutant(real.protocol(CleanOnAnotherSession::new), 3));
-        // Rule 4; in the model: GuardHeld = FALSE
+        // Rule 4
         all.put("does not look at what run says", new Mutant(real.rules(new RunIgnored()), 236));
-        // Rule 4; in the model: GuardHeld = FALSE
+        // Rule 4
         all.put("says run and clean of locks it does not hold", new Mutant(real.unguarded(), 236));
         // No numbered rule
         all.put("takes what it holds again, so that locks stack", new Mutant(real.protocol(TriesWhatItHolds::new), 0));
@@ -109,11 +109,11 @@ final class SimMutants {
     }
 
     private static void ofTheSession(Map<String, Mutant> all) {
-        // Rule 6; in the model: MTrustReply
+        // Rule 6
         all.put(
                 "takes the reply to an older check for the latest one's",
                 of(Mistake.ASKS_AGAIN_ON_THE_SAME_CONNECTION, 91));
-        // Rule 6; in the model: MTrustReply
+        // Rule 6
         all.put("reads the clock after sending", of(Mistake.READS_THE_CLOCK_AFTER_SENDING, 559));
         // Liveness
         all.put("gives up connecting", of(Mistake.GIVES_UP_CONNECTING, 18));
@@ -131,13 +131,13 @@ final class SimMutants {
     }
 
     private static void ofTheCore(Map<String, Mutant> all) {
-        // Rule 3; in the model: MCleanEarly
+        // Rule 3
         all.put("releases when the stop begins", of(Mistake.RELEASES_WHEN_THE_STOP_BEGINS, 0));
-        // Rule 3; in the model: MCleanEarly
+        // Rule 3
         all.put("releases when the kill is sent", of(Mistake.RELEASES_WHEN_THE_KILL_IS_SENT, 0));
-        // Rule 6; in the model: MNoLeaseCheck
+        // Rule 6
         all.put("starts without a look at the lease", of(Mistake.STARTS_WITHOUT_A_LOOK_AT_THE_LEASE, 4487));
-        // Rule 2; in the model: MNoRunAck
+        // Rule 2
         all.put("starts before the reply to run", of(Mistake.STARTS_WHEN_RUN_IS_SENT, 115));
         // Rule 6
         all.put("begins its stop when the lease ends", of(Mistake.STOPS_WHEN_THE_LEASE_ENDS, 11));
