@@ -14,6 +14,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -58,6 +59,20 @@ class LateAnswerTest {
     }
 
     @Test
+    void a_call_that_is_aborted_in_a_second_outage_loses_its_session_at_the_reconnect() throws Exception {
+        AtomicInteger failures = new AtomicInteger();
+        outcomeOfCommit(question -> {
+            run.loseKey();
+            if (!outcome.isDone() || failures.incrementAndGet() < 3) {
+                throw new IllegalStateException("disconnected");
+            }
+            return askServer(question);
+        });
+
+        awaitEndOfSession();
+    }
+
+    @Test
     void a_connection_whose_answer_arrives_during_the_end_of_its_session_is_not_lent_again() throws Exception {
         outcomeOfCommit(question -> {
             if (question.ends()) {
@@ -76,6 +91,10 @@ class LateAnswerTest {
     void a_close_that_waits_for_its_rollback_loses_its_session_too() throws Exception {
         assertThat(outcomeOf(connection -> connection, this::askServer)).isEqualTo("08003");
 
+        awaitEndOfSession();
+    }
+
+    private void awaitEndOfSession() {
         await().atMost(TIMEOUT).until(() -> askServer(new SessionQuestion(pid, Duration.ZERO, false)) == Answer.GONE);
     }
 

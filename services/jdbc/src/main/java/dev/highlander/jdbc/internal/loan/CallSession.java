@@ -40,6 +40,10 @@ final class CallSession {
                 .completeOnTimeout(SessionQuestion.NO_PID, POOL_WAIT_MILLIS, MILLISECONDS);
     }
 
+    boolean hasPid() {
+        return pid.join() != SessionQuestion.NO_PID;
+    }
+
     /** Blocks. Returns null if the node is disconnected. */
     @Nullable
     Answer ask(boolean ends) {

@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import dev.highlander.internal.shared.SessionQuestion.Answer;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 
@@ -23,19 +24,37 @@ record LateAnswer(TiedConnection connection, Call call, CallSession session, Run
 
     private static final long END_AGAIN_MILLIS = 50;
 
+    /** How long the session of an aborted call is remembered while the node is disconnected. */
+    private static final Duration RECONNECT_WAIT = Duration.ofMinutes(5);
+
+    private enum Verdict {
+        /** The call has ended, or somebody else has cut its connection. */
+        OVER,
+        SESSION_GONE,
+        TOO_LATE
+    }
+
     void await() {
+        switch (watch()) {
+            case OVER -> endSessionIfAborted();
+            case SESSION_GONE -> cut.run();
+            case TOO_LATE -> giveUp();
+        }
+    }
+
+    private Verdict watch() {
         AnswerDeadline deadline = new AnswerDeadline();
         boolean isLogged = false;
         do {
             Answer answer = session.ask(false);
-            if (!waits()) {
-                return;
+            if (call.ended.isDone() || connection.isCut()) {
+                break;
             } else if (answer == null) {
                 deadline.disconnected();
             } else if (answer == Answer.GONE) {
-                cut.run();
+                return Verdict.SESSION_GONE;
             } else if (deadline.isOverAfterReply(call.age().toMillis(), answer == Answer.WORKS)) {
-                giveUp();
+                return Verdict.TOO_LATE;
             } else if (!isLogged) {
                 isLogged = true;
                 Scope.LOG.log(
@@ -43,11 +62,8 @@ record LateAnswer(TiedConnection connection, Call call, CallSession session, Run
                         "The database is back, and a call under the key " + connection.loan.scope.keyName
                                 + " goes on waiting, because its answer can still come.");
             }
-        } while (waits() && !call.endsWithin(ASK_MILLIS));
-    }
-
-    private boolean waits() {
-        return !call.ended.isDone() && !connection.isCut();
+        } while (!call.endsWithin(ASK_MILLIS));
+        return Verdict.OVER;
     }
 
     /** Ends the session before the call fails, so that a retry meets neither its row locks nor its commit. */
@@ -59,11 +75,19 @@ record LateAnswer(TiedConnection connection, Call call, CallSession session, Run
                 cut.run();
             }
         } else {
-            // A close gives the connection back whenever its rollback ends, so only an abort keeps it from the pool.
-            cut.run();
-            if (call.endsWithin(END_MILLIS) && connection.isDriverClosed()) {
-                endSession();
+            cut.run(); // a close gives the connection back whenever its rollback ends, so only an abort keeps it from the pool
+            endSessionIfAborted();
+        }
+    }
+
+    /** The server may never hear of the abort, as after a time limit. Each later run would then hang on the rows of that session. */
+    private void endSessionIfAborted() {
+        if (session.hasPid() && call.endsWithin(END_MILLIS) && connection.isAborted()) {
+            Duration lastAge = call.age().plus(RECONNECT_WAIT);
+            while (session.ask(true) == null && call.age().compareTo(lastAge) < 0) {
+                LockSupport.parkNanos(MILLISECONDS.toNanos(ASK_MILLIS));
             }
+            endSession();
         }
     }
 

@@ -297,11 +297,11 @@ final class TiedConnection {
         return borrowed.isWrapped() && borrowed.driver() == null ? SessionQuestion.NO_PID : BackendPid.of(innermost());
     }
 
-    /** Whether nobody can use the session any more. False if that is unknown. */
-    boolean isDriverClosed() {
+    /** Whether a cut has closed the driver's connection, so that nobody can use its session any more. False if that is unknown. */
+    boolean isAborted() {
         Connection driver = borrowed.driver();
         try {
-            return driver != null && driver.isClosed();
+            return cut != null && driver != null && driver.isClosed();
         } catch (SQLException | RuntimeException e) {
             return false;
         }
