@@ -15,15 +15,23 @@ import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.testkit.FakeLocks;
 import java.io.File;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.logging.Level;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
+import java.util.logging.StreamHandler;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -31,6 +39,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.annotation.Bean;
@@ -46,6 +56,8 @@ import org.springframework.integration.dsl.Pollers;
 import org.springframework.integration.file.FileHeaders;
 import org.springframework.integration.file.dsl.Files;
 import org.springframework.integration.file.filters.FileSystemPersistentAcceptOnceFileListFilter;
+import org.springframework.integration.jdbc.metadata.JdbcMetadataStore;
+import org.springframework.integration.metadata.ConcurrentMetadataStore;
 import org.springframework.integration.metadata.SimpleMetadataStore;
 import org.springframework.integration.sftp.dsl.Sftp;
 import org.springframework.integration.sftp.session.SftpRemoteFileTemplate;
@@ -144,6 +156,47 @@ class PollerInSilenceTest {
                 .failsWithin(Duration.ofSeconds(30))
                 .withThrowableOfType(ExecutionException.class)
                 .withCauseInstanceOf(CannotGetJdbcConnectionException.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void the_key_waits_until_a_store_that_shares_the_outage_has_forgotten_the_file(boolean isTransactional) {
+        FakeLocks.FakeHold hold = grantUntilOutageOfStore(isTransactional);
+        StoreInDatabase flow = instance.context.getBean(StoreInDatabase.class);
+
+        instance.loseKey();
+        soon().failFast(hold::isReleased).until(() -> flow.removals.get() >= 2);
+        database.wire.heal();
+
+        soon().until(hold::isReleased);
+        assertThat(flow.store.get(folder.resolve("03").toString())).isNull();
+        assertThat(flow.store.get(folder.resolve("02").toString())).isNotNull();
+    }
+
+    @Test
+    void that_wait_ends_at_the_cut_off_with_an_error_that_names_the_file() {
+        List<LogRecord> lines = new CopyOnWriteArrayList<>();
+        StreamHandler collector = new StreamHandler(OutputStream.nullOutputStream(), new SimpleFormatter());
+        collector.setLevel(Level.SEVERE);
+        collector.setFilter(lines::add);
+        Logger log = Logger.getLogger("dev.highlander.spring");
+        log.addHandler(collector);
+        try {
+            SilentDatabase.loseKeyUntilReleased(instance, grantUntilOutageOfStore(false));
+
+            String file = folder.resolve("03").toString();
+            soon().until(() -> lines.stream().anyMatch(line -> line.getMessage().contains(file)));
+        } finally {
+            log.removeHandler(collector);
+        }
+    }
+
+    private FakeLocks.FakeHold grantUntilOutageOfStore(boolean isTransactional) {
+        start(StoreInDatabase.class, "transactional=" + isTransactional);
+        FakeLocks.FakeHold hold = SilentDatabase.grantUntilItems(instance, new ArrayList<>());
+        database.wire.refuse();
+        database.wire.reset(true);
+        return hold;
     }
 
     @Test
@@ -283,6 +336,14 @@ class PollerInSilenceTest {
                 });
     }
 
+    private static IntegrationFlow remembering(
+            File folder, ConcurrentMetadataStore store, PollerSpec poller, Handler handler) {
+        var files = Files.inboundAdapter(folder).filter(new FileSystemPersistentAcceptOnceFileListFilter(store, ""));
+        return IntegrationFlow.from(files, adapter -> adapter.poller(poller.maxMessagesPerPoll(-1)))
+                .handle(message -> handler.handle(((File) message.getPayload()).getName()))
+                .get();
+    }
+
     /** Each term polls at once, and only once, so that no polls overlap on virtual threads. */
     private static PollerSpec once() {
         return Pollers.fixedDelay(Duration.ofHours(1));
@@ -347,11 +408,7 @@ class PollerInSilenceTest {
         @Bean
         @ClusterSingleton("orders")
         IntegrationFlow orders(@Value("${folder}") File folder, Handler handler, SimpleMetadataStore store) {
-            var files =
-                    Files.inboundAdapter(folder).filter(new FileSystemPersistentAcceptOnceFileListFilter(store, ""));
-            return IntegrationFlow.from(files, adapter -> adapter.poller(once().maxMessagesPerPoll(-1)))
-                    .handle(message -> handler.handle(((File) message.getPayload()).getName()))
-                    .get();
+            return remembering(folder, store, once(), handler);
         }
     }
 
@@ -370,12 +427,39 @@ class PollerInSilenceTest {
                             .join();
                 }
             };
-            var files =
-                    Files.inboundAdapter(folder).filter(new FileSystemPersistentAcceptOnceFileListFilter(store, ""));
-            PollerSpec poller = once().maxMessagesPerPoll(-1).transactional(new DataSourceTransactionManager(pool));
-            return IntegrationFlow.from(files, adapter -> adapter.poller(poller))
-                    .handle(message -> handler.handle(((File) message.getPayload()).getName()))
-                    .get();
+            return remembering(folder, store, once().transactional(new DataSourceTransactionManager(pool)), handler);
+        }
+    }
+
+    static class StoreInDatabase {
+        final AtomicInteger removals = new AtomicInteger();
+
+        /** It is no bean, because a transactional proxy would fail before a removal is counted. */
+        final JdbcMetadataStore store;
+
+        StoreInDatabase(HikariDataSource pool) {
+            pool.setConnectionTimeout(Duration.ofSeconds(5).toMillis());
+            String columns = "metadata_key text primary key, metadata_value text, region text";
+            new JdbcTemplate(pool).execute("create table if not exists int_metadata_store (" + columns + ")");
+            store = new JdbcMetadataStore(pool) {
+                @Override
+                public String remove(String key) {
+                    removals.incrementAndGet();
+                    return super.remove(key);
+                }
+            };
+            store.afterPropertiesSet();
+        }
+
+        @Bean
+        @ClusterSingleton("orders")
+        IntegrationFlow orders(
+                @Value("${folder}") File folder,
+                @Value("${transactional}") boolean isTransactional,
+                Handler handler,
+                HikariDataSource pool) {
+            PollerSpec poller = isTransactional ? once().transactional(new DataSourceTransactionManager(pool)) : once();
+            return remembering(folder, store, poller, handler);
         }
     }
 

@@ -93,6 +93,13 @@ final class SilentDatabase implements AutoCloseable {
     /** Checks that a lost key ends the items of the message 3, and that the next term gets that message. */
     void assertCutItemsComeAgain(Instance instance) {
         List<Integer> begun = new CopyOnWriteArrayList<>();
+
+        assertIsOutlived(instance, grantUntilItems(instance, begun));
+        assertThat(begun).containsExactly(1);
+    }
+
+    /** Gives the message 3 two items, of which the first lasts as long as the term. */
+    static FakeLocks.FakeHold grantUntilItems(Instance instance, List<Integer> begun) {
         instance.handler.holds = 3;
         instance.handler.waitsIn = () -> {
             Term term = instance.singleton().term().orElseThrow();
@@ -108,9 +115,7 @@ final class SilentDatabase implements AutoCloseable {
         };
         FakeLocks.FakeHold hold = instance.grant();
         Handler.pass(instance.handler.isHolding);
-
-        assertIsOutlived(instance, hold);
-        assertThat(begun).containsExactly(1);
+        return hold;
     }
 
     /** Checks that the silence at the message 3 ends in a stop, and that the next term of the same instance gets that message. */

@@ -3,10 +3,8 @@ package dev.highlander.spring.internal.messaging.pollers;
 import dev.highlander.Term;
 import dev.highlander.internal.singleton.CutOff;
 import dev.highlander.internal.singleton.TermTrust;
-import dev.highlander.internal.thread.Daemons;
 import dev.highlander.lock.Subscription;
 import dev.highlander.spring.internal.connections.HandlerCutOff;
-import dev.highlander.spring.internal.messaging.pollers.sources.FileMark;
 import dev.highlander.spring.internal.messaging.pollers.sources.Sources;
 import dev.highlander.spring.internal.messaging.receiver.HandlerGate;
 import dev.highlander.spring.internal.messaging.receiver.Receiver;
@@ -36,9 +34,6 @@ final class PollCutOff {
     /** These reject a message whose flow fails, before any advice sees that failure. */
     private static final Set<String> POLLED_BROKERS = Set.of("amqp:message-source", "kafka:message-source");
 
-    /** A rollback may remove a file's mark too, so a later reset of the filter could remove the mark of the next holder. */
-    private static final long RESET_NANOS = 3_000_000_000L;
-
     private static final ThreadLocal<@Nullable Poll> OF_THREAD = new ThreadLocal<>();
 
     private final HandlerGate polls;
@@ -51,6 +46,7 @@ final class PollCutOff {
     private boolean isAllowed;
     private boolean hasPoller;
     private volatile HandlerCutOff present = HandlerCutOff.NEVER;
+    private volatile boolean isStopForced;
 
     PollCutOff(HandlerGate polls, boolean isSwitchedOn) {
         this.polls = polls;
@@ -69,6 +65,7 @@ final class PollCutOff {
     /** Call this on a thread of the term. */
     void prepare() {
         term = Term.current();
+        isStopForced = false;
         key = term.map(each -> each.key().toString()).orElse("");
         present = isAllowed && hasPoller
                 ? HandlerCutOff.prepare(true, () -> {}, PollCutOff::leaveIfCommitIsRefused)
@@ -90,6 +87,16 @@ final class PollCutOff {
     /** Whether the next holder may be running. This asks the clock, because after a freeze a poll may run before any stop has begun. */
     boolean isOverdue() {
         return !term.map(TermTrust::lasts).orElse(true);
+    }
+
+    /** Ends the polls' waits for the store of a filter. A stop can run out of time without a cut-off, as in a tree. */
+    void forceStop() {
+        isStopForced = true;
+    }
+
+    /** A poll that waits keeps a lost key from moving. After the cut-off, or once it is overdue, a file's mark may be the next holder's. */
+    private boolean mayWaitForFilter() {
+        return term.filter(Term::isHeld).isEmpty() && !present.hasBegun() && !isOverdue() && !isStopForced;
     }
 
     Subscription cover() {
@@ -114,7 +121,11 @@ final class PollCutOff {
                     t);
             return null;
         } finally {
+            Poll ended = OF_THREAD.get();
             OF_THREAD.remove();
+            if (ended != null) {
+                ended.fileReturn.ifPresent(file -> file.finish(this::mayWaitForFilter));
+            }
             cover.close();
         }
     }
@@ -179,6 +190,7 @@ final class PollCutOff {
         private final AbstractEndpoint endpoint;
         private @Nullable Message<?> received;
         private boolean isFlowOver;
+        private Optional<FileReturn> fileReturn = Optional.empty();
 
         Poll(AbstractEndpoint endpoint) {
             this.endpoint = endpoint;
@@ -200,7 +212,9 @@ final class PollCutOff {
         @SuppressWarnings("NullAway") // a holder has no message at first either
         void leaveMessage() {
             if (received != null && endpoint instanceof SourcePollingChannelAdapter sender) {
-                Sources.markOf(sender, received).ifPresent(PollCutOff.this::giveBack);
+                // The error flow is skipped, so it can't reset the filter.
+                fileReturn =
+                        Sources.markOf(sender, received).map(mark -> new FileReturn(key, mark, present, isOverdue()));
                 received = null;
             }
             // Without its message, the end of a transaction neither deletes nor moves the item.
@@ -232,30 +246,6 @@ final class PollCutOff {
                 refuseIfCutOff();
             }
             return message;
-        }
-    }
-
-    /** The error flow can't reset the filter any more. A store or a server may be silent, so the poll does not wait for it. */
-    private void giveBack(FileMark mark) {
-        boolean mayRollBack = mark.mayBlock() && TransactionSynchronizationManager.isActualTransactionActive();
-        Runnable reset = () -> {
-            try {
-                if (mayRollBack) {
-                    present.limitConnections(isOverdue() ? 0 : RESET_NANOS);
-                }
-                mark.removal().run();
-            } catch (RuntimeException e) {
-                Receiver.LOG.log(
-                        Level.ERROR,
-                        "The filter of " + key + " may still count the file " + mark.file()
-                                + " as seen. If no instance handles it, remove it from that filter.",
-                        e);
-            }
-        };
-        if (!mark.mayBlock()) {
-            reset.run();
-        } else {
-            Daemons.thread(key + "-handover", reset).start();
         }
     }
 }

@@ -193,6 +193,7 @@ final class Pollers {
             stop.handOver(givesUp);
         }
         stop.await(() -> isIdle() || givesUp.getAsBoolean());
+        cutOff.forceStop();
         try {
             if (term.isPresent()) {
                 sources.closeMailboxes();
