@@ -5,7 +5,6 @@ import dev.highlander.TermStart;
 import dev.highlander.cli.guard.GuardOptions;
 import dev.highlander.cli.guard.GuardedCommand;
 import dev.highlander.cli.guard.Guards;
-import dev.highlander.cli.guard.TermTo;
 import dev.highlander.cli.input.FailedException;
 import dev.highlander.cli.log.Narrator;
 import dev.highlander.cli.log.Terminal;
@@ -23,7 +22,6 @@ import dev.highlander.cli.run.ServiceManager;
 import dev.highlander.cli.run.SignalForwarder;
 import dev.highlander.cli.run.StatusServer;
 import dev.highlander.cli.shell.RemoteClient;
-import dev.highlander.cli.shell.ShellInFront;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
@@ -186,8 +184,5 @@ final class RunCommand extends LockServiceCommand {
     private void warnOfSetup(Narrator narrator) {
         askForInit(narrator);
         RemoteClient.calledBy(words).forEach(remote -> narrator.warn(remote.warning("the command")));
-        if (guard.termTo() == TermTo.FIRST) {
-            ShellInFront.warning(words).ifPresent(narrator::warn);
-        }
     }
 }

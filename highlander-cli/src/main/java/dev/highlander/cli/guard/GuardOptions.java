@@ -70,10 +70,6 @@ public final class GuardOptions extends Settings.Aware {
         return new OfTermTo().convert(text);
     }
 
-    public TermTo termTo() {
-        return termTo;
-    }
-
     private static final class OfTermTo extends Converters.OfChoice<TermTo> {
         OfTermTo() {
             super(TermTo.class);

@@ -1,13 +1,10 @@
 package dev.highlander.cli.jobfile;
 
-import dev.highlander.cli.guard.TermTo;
 import dev.highlander.cli.shell.RemoteClient;
-import dev.highlander.cli.shell.ShellInFront;
 import dev.highlander.lock.Key;
 import dev.highlander.spi.TextFile;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,14 +59,7 @@ public record JobFile(Path path, List<JobDefinition> entries, List<String> error
 
     /** Lines like those of {@link #errors}, which do not refuse the file. */
     public List<String> warnings() {
-        List<String> warnings = new ArrayList<>(undeclared(key -> true, "has no schedule, so it runs as a daemon"));
-        for (JobDefinition job : jobs()) {
-            if (job.stopMethod().termTo() == TermTo.FIRST) {
-                ShellInFront.warning(job.words())
-                        .ifPresent(text -> warnings.add(lineAbout(job, "In the job " + job.key() + ", " + text)));
-            }
-        }
-        return warnings;
+        return undeclared(key -> true, "has no schedule, so it runs as a daemon");
     }
 
     /** Warns of the jobs whose remote work can go on after a stop. */

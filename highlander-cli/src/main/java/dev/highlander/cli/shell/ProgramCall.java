@@ -38,7 +38,7 @@ public record ProgramCall(String program, List<String> arguments) {
         return List.of();
     }
 
-    static String scriptAmong(List<String> arguments) {
+    private static String scriptAmong(List<String> arguments) {
         return arguments.stream()
                 .dropWhile(BEFORE_SCRIPT.asMatchPredicate().negate())
                 .skip(1)

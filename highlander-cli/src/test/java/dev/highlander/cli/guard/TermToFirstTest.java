@@ -72,7 +72,6 @@ class TermToFirstTest extends Agents {
         Wrapper first = highlander(
                 "run", "--key=a", "--term-to=first", "--grace=1s", "sh", "-c", "sh -c \"$0\" & wait", Tree.script());
         Tree tree = Tree.await(first).isWhole();
-        first.awaitErr("has no exec");
         Wrapper second = highlander("run", "--key=a", "sh", "-c", tree.meet());
         second.awaitErr("standing by");
 

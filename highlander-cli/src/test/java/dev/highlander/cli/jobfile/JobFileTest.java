@@ -23,7 +23,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -156,25 +155,14 @@ class JobFileTest {
         assertThat(jobs.get(2).timing().orElseThrow().timeLimit()).isEmpty();
     }
 
-    @ParameterizedTest
-    @CsvSource(textBlock = """
-            first, cd /srv && worker,                1
-            first, exec >log 2>&1; worker,           1
-            first, bundle exec worker,               1
-            first, worker # without exec here,       1
-            first, trap clean EXIT; worker,          1
-            first, cd /srv && A=b exec worker,       0
-            first, if true; then exec worker; fi,    0
-            first, trap stop TERM; worker & wait,    0
-            all,   cd /srv && worker,                0
-            """)
-    void a_shell_that_would_get_the_signal_of_its_program_gets_a_warning(String termTo, String script, int warnings)
-            throws IOException {
-        String text = job("restart: always\nterm-to: " + termTo + "\nshell: '" + script + "'");
+    /** Bash replaces itself with a single command, so the worker does get the signal. */
+    @Test
+    void term_to_first_gives_no_warning_for_a_script_without_exec() throws IOException {
+        String text = job("restart: always\nterm-to: first\ncommand: [bash, -c, worker]");
         JobFile file = read(text.getBytes(StandardCharsets.UTF_8));
 
         assertThat(file.errors()).isEmpty();
-        assertThat(file.warnings()).hasSize(warnings);
+        assertThat(file.warnings()).isEmpty();
     }
 
     @Test
