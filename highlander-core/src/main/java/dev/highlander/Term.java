@@ -135,8 +135,10 @@ public interface Term {
      * the thread-local values that the item before has left, such as its MDC.
      *
      * <p>If a lost key ends this call in a listener or poller of Spring Boot, Highlander blocks the acknowledgement of the message in hand,
-     * so that it stays with its source. The handler may clean up, but must not swallow the exception and record its work as done. Where
-     * Highlander aborts no connections of handlers, as with {@link WhenStuck#REPORT}, your error handling decides about the message.
+     * so that it stays with its source. The handler may clean up, but must not swallow the exception and record its work as done. <b>If it
+     * catches the exception, it must call {@link #ensureHeld()} before it stores "failed",</b> because it still has its database connections,
+     * and the next holder would skip that work. Where Highlander aborts no connections of handlers, as with {@link WhenStuck#REPORT}, your
+     * error handling decides about the message.
      *
      * @throws E the first failure of an item, with later ones suppressed. If an interrupt has followed it, the thread stays interrupted
      * @throws InterruptedException if the calling thread is interrupted, or the child is {@linkplain #isKilled killed}

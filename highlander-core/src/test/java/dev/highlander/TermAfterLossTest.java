@@ -110,10 +110,11 @@ class TermAfterLossTest {
         if (kind.equals("loop")) {
             return child(highlander);
         }
-        ChildSpec component = ChildSpec.component("child", () -> running.complete(Term.current().orElseThrow()), () -> {
-            heldWhenStopped.complete(running.join().isHeld());
-            mayEnd.acquireUninterruptibly();
-        });
+        ChildSpec component = ChildSpec.component(
+                "child", () -> running.complete(Term.current().orElseThrow()), () -> {
+                    heldWhenStopped.complete(running.join().isHeld());
+                    mayEnd.acquireUninterruptibly();
+                });
         return kind.equals("tree")
                 ? ChildSpec.tree("tree", Supervisor.oneForOne(component.shutdown(Shutdown.forEver())))
                 : component;
