@@ -58,6 +58,7 @@ public final class OpenJob {
     private final JobSpec spec;
     private final String id;
     private final Settings settings;
+    private final long openedNanos;
     private final JobNotifier notifier;
     private final LeftOutTicks leftOut;
     private final Map<Outcome, Long> counts = new ConcurrentHashMap<>();
@@ -116,6 +117,7 @@ public final class OpenJob {
         this.leftOut = new LeftOutTicks(label(), storage.locks().time(), storage.agenda());
         this.id = JobRecord.idOf(key, spec.name());
         this.settings = settings;
+        this.openedNanos = storage.locks().time().nanos();
         Schedule schedule = spec.schedule();
         long first = schedule.kind() == Schedule.Kind.CALENDAR
                 ? new Ticks(schedule).after(now())
@@ -362,6 +364,7 @@ public final class OpenJob {
                                 .orElse(Duration.ofSeconds(1))
                                 .toMillis(),
                 shown.due(),
+                now() - TimeUnit.NANOSECONDS.toMillis(locks.time().nanos() - openedNanos),
                 pause);
     }
 

@@ -21,6 +21,7 @@ import java.util.OptionalLong;
  * @param lease a time within which a lost key is noticed; zero if a key can't be lost
  * @param answer how long other nodes may take to tell what they know
  * @param expected the next tick, as this node knew it before the term
+ * @param opened when this node got the job, as a holder or a standby
  * @param pause the latest pause of the key that this node has seen
  */
 public record JobTerm(
@@ -35,6 +36,7 @@ public record JobTerm(
         long lease,
         long answer,
         long expected,
+        long opened,
         Pause pause) {
     /** The time for which a key was paused. {@code until} is {@link JobRecord#NEVER} while the pause lasts. */
     public record Pause(long since, long until) {

@@ -33,6 +33,7 @@ public class ResumePoint {
     private final JobTerm term;
     private final Ticks ticks;
     private final Schedule schedule;
+    private final InstanceDelay instanceDelay;
 
     /**
      * The knowledge of a term about earlier ones.
@@ -47,6 +48,7 @@ public class ResumePoint {
         this.term = term;
         this.ticks = term.ticks();
         this.schedule = term.spec().schedule();
+        this.instanceDelay = new InstanceDelay(term);
     }
 
     /** Whether the record shows every run that has begun. A term in between may have been one that keeps no records. */
@@ -88,6 +90,9 @@ public class ResumePoint {
                     .withRetryAt(NEVER);
         } else if (!before.schedule().equals(term.schedule())) {
             record = rescheduled(record, complete, now, actions);
+        } else if (hadLongerInitialDelay(record, now)) {
+            record = record.withDue(instanceDelay.applies() ? firstTick(record, now, now) : ticks.after(now))
+                    .withRetryAt(NEVER);
         }
         record = byThisClock(record, now, actions);
         if (former != NEVER) {
@@ -105,9 +110,10 @@ public class ResumePoint {
             record = withoutPausedTicks(record, true, actions);
         }
         if (!term.spec().runsLateTicks()) {
-            record = term.pass(record, earlier, Outcome.MISSED, "the job runs no late ticks", actions);
+            Outcome outcome = instanceDelay.displacesTicks(record, now) ? Outcome.SKIPPED : Outcome.MISSED;
+            record = term.pass(record, earlier, outcome, "the job runs no late ticks", actions);
         }
-        return record.by(term.token(), Ending.OPEN, term.schedule());
+        return instanceDelay.postpone(record, now, actions).by(term.token(), Ending.OPEN, term.schedule());
     }
 
     JobRecord withoutOpenRun(JobRecord record, long now, List<JobAction> actions) {
@@ -176,14 +182,25 @@ public class ResumePoint {
         return Math.max(now, ticks.after(from.toEpochMilli()));
     }
 
+    /** A record does not name its initial delay. But a clock that was ahead would also have left its times in the history. */
+    private boolean hadLongerInitialDelay(JobRecord record, long now) {
+        return schedule.kind() != Kind.CALENDAR
+                && isTooFarAhead(record.due(), now)
+                && record.history().stream()
+                        .map(entry -> entry.ended().or(entry::began).orElse(entry.lastTick()))
+                        .allMatch(time -> time.toEpochMilli() <= now + MINUTE);
+    }
+
+    private boolean isTooFarAhead(long due, long now) {
+        long afterDelay = now + MINUTE + schedule.initialDelay().toMillis();
+        return due != NEVER && due > Math.max(ticks.after(now + MINUTE), afterDelay);
+    }
+
     /** Handles a next tick that is further away than the schedule allows. Some clock is wrong then, or was. */
     JobRecord byThisClock(JobRecord record, long now, List<JobAction> actions) {
         long due = record.due();
         boolean isCalendar = schedule.kind() == Kind.CALENDAR;
-        long expected = Math.max(
-                ticks.after(now + MINUTE),
-                now + MINUTE + schedule.initialDelay().toMillis());
-        if (due == NEVER || due <= expected) {
+        if (!isTooFarAhead(due, now)) {
             return record;
         }
         String what = "has a record that is ahead of this node's clock, with the next tick at "
@@ -194,6 +211,6 @@ public class ResumePoint {
             return record.withWaited(ticks.from(ticks.after(now), due - 1).last());
         }
         actions.add(new JobAction.Warn(what + " It follows this node's clock instead. Check the clocks of all nodes."));
-        return record.withDue(ticks.after(now)).withRetryAt(NEVER);
+        return instanceDelay.postpone(record.withDue(ticks.after(now)).withRetryAt(NEVER), now, actions);
     }
 }

@@ -46,6 +46,7 @@ final class OneJob {
     boolean isRestored;
     long defaultCatchUp;
     long expected = NEVER;
+    long opened = MIDNIGHT;
     JobTerm.Pause pause = JobTerm.Pause.NONE;
     boolean isStoreSlow;
     boolean isHeld = true;
@@ -101,6 +102,7 @@ final class OneJob {
                 8_000,
                 1_000,
                 expected,
+                opened,
                 pause));
         return step();
     }

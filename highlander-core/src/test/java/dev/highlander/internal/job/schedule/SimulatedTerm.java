@@ -56,6 +56,7 @@ final class SimulatedTerm {
                     JobSim.LEASE,
                     SECOND,
                     NEVER,
+                    since,
                     sim.pause);
             runners.add(new Runner(job, sim.parts.machine(term)));
         }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.highlander.Term;
+import dev.highlander.job.Run;
 import dev.highlander.job.RunRecord.Outcome;
 import dev.highlander.lock.Loss;
 import dev.highlander.spring.ClusterSingleton;
@@ -114,7 +115,9 @@ class EndOfRunsTest extends ScheduledFixture {
             closing.join();
         });
 
-        application(Successor.class).run(context -> assertThat(ran.next()).isEqualTo("second ran"));
+        Instant stopped = Instant.now();
+        application(Successor.class)
+                .run(context -> assertThat(Instant.parse(ran.next())).isBefore(stopped));
     }
 
     /** Connections are tied to the current term, and cancel their statements when it is killed. */
@@ -222,9 +225,9 @@ class EndOfRunsTest extends ScheduledFixture {
 
     @ClusterSingleton(value = "jobs", grace = "10m")
     record Successor(Ran ran) {
-        @Scheduled(initialDelay = 86_400_000, fixedRate = 86_400_000)
-        void second() {
-            ran.tell("second ran");
+        @Scheduled(fixedRate = 86_400_000)
+        void second(Run run) {
+            ran.tell(run.tick().toString());
         }
     }
 }

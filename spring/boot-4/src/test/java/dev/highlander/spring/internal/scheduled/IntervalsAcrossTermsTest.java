@@ -2,8 +2,14 @@ package dev.highlander.spring.internal.scheduled;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.Highlander;
+import dev.highlander.Request;
+import dev.highlander.job.Run;
+import dev.highlander.job.RunRecord.Outcome;
 import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.spring.Ran;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -34,6 +40,40 @@ class IntervalsAcrossTermsTest extends ScheduledFixture {
     void the_annotation_overrules_the_property() {
         assertThat(runsOfSecondTerm("highlander.jobs.anew-each-term=true", "anew=false"))
                 .isEmpty();
+    }
+
+    @Test
+    void a_new_instance_waits_for_its_initial_delay() {
+        assertOnlyManualRunsBegin(240_000, Duration.ofMinutes(4));
+    }
+
+    @Test
+    void an_endless_initial_delay_switches_the_ticks_off() {
+        assertOnlyManualRunsBegin(Long.MAX_VALUE, Duration.ofDays(36_500));
+    }
+
+    private void assertOnlyManualRunsBegin(long delayMillis, Duration wait) {
+        ApplicationContextRunner application = application(Delayed.class);
+        application.withPropertyValues("delay=0").run(first -> awaitOutcome(first, Outcome.SUCCEEDED));
+        Instant before = Instant.now().minusSeconds(1);
+
+        application.withPropertyValues("delay=" + delayMillis).run(second -> {
+            assertThat(singleton(second).awaitRunning(TIMEOUT)).isTrue();
+            second.getBean(Highlander.class).request(Request.runNow(JOBS, "bill"));
+
+            assertThat(ran.next()).isEqualTo("manual");
+            assertThat(jobs(second).get(0).next().orElseThrow().minus(wait)).isBetween(before, Instant.now());
+        });
+    }
+
+    @ClusterSingleton("jobs")
+    record Delayed(Ran ran) {
+        @Scheduled(fixedDelay = 1000, initialDelayString = "${delay}")
+        void bill(Run run) {
+            if (run.isByHand()) {
+                ran.tell("manual");
+            }
+        }
     }
 
     private void assertAllRunInEachTerm(String property) {

@@ -6,7 +6,9 @@ import dev.highlander.Request;
 import dev.highlander.Singleton;
 import dev.highlander.Term;
 import dev.highlander.internal.job.CutShortException;
+import dev.highlander.internal.job.schedule.InstanceDelay;
 import dev.highlander.job.JobSpec;
+import dev.highlander.job.JobTask;
 import dev.highlander.job.Run;
 import dev.highlander.job.RunRecord.Outcome;
 import dev.highlander.lock.Key;
@@ -116,8 +118,8 @@ final class ScheduledJob {
         ZoneId zone = named.isBlank()
                 ? scheduler.zone()
                 : StringUtils.parseTimeZoneString(named).toZoneId();
-        JobSpec spec = JobSpec.of(
-                        name, SpringSchedules.of(task, zone, settings.anewEachTerm()), run -> run(run, scheduler))
+        JobTask body = (JobTask & InstanceDelay.Marker) run -> run(run, scheduler);
+        JobSpec spec = JobSpec.of(name, SpringSchedules.of(task, zone, settings.anewEachTerm()), body)
                 .threads(scheduler.threads(processor.classLoader()))
                 .errorHandler(this::logUnlessHandled);
         return settings.others().apply(method.hasShedLock() ? spec.withoutLateTicks() : spec);

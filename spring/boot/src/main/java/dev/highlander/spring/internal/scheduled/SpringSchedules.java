@@ -1,5 +1,6 @@
 package dev.highlander.spring.internal.scheduled;
 
+import dev.highlander.internal.job.schedule.InstanceDelay;
 import dev.highlander.internal.job.schedule.LocalTimes;
 import dev.highlander.job.Schedule;
 import java.time.Duration;
@@ -16,7 +17,7 @@ import org.springframework.scheduling.support.CronExpression;
 /** Translates Spring's schedules. They keep their meaning, except that clock changes follow {@link Schedule#cron}. */
 final class SpringSchedules {
     private static final Duration MIN_DURATION = Duration.ofMillis(1);
-    private static final Duration MAX_DURATION = Duration.ofDays(36_500);
+    private static final Duration MAX_DURATION = InstanceDelay.ENDLESS;
 
     private SpringSchedules() {}
 
