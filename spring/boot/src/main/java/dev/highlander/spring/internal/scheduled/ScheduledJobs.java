@@ -149,6 +149,12 @@ public final class ScheduledJobs {
         return groups;
     }
 
+    /** Whether these are methods of {@code bean}, and this instance holds their key or stands by for it. */
+    boolean isOpenFor(Object bean) {
+        return highlander.singletons().stream().anyMatch(open -> open.key().equals(key))
+                && BeanIdentity.isSame(jobs.get(0).method().bean(), bean);
+    }
+
     Key key() {
         return key;
     }

@@ -4,15 +4,20 @@ import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.spring.internal.Beans;
 import dev.highlander.spring.internal.connections.PoolDemand;
 import io.micrometer.observation.ObservationRegistry;
+import java.lang.StackWalker.Option;
+import java.lang.System.Logger.Level;
+import java.lang.ref.WeakReference;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CopyOnWriteArraySet;
 import javax.annotation.concurrent.GuardedBy;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -29,6 +34,11 @@ import org.springframework.scheduling.config.ScheduledTask;
  * the settings of this processor's schedulers.
  */
 public final class ScheduledProcessor extends ScheduledAnnotationBeanPostProcessor {
+    private static final System.Logger LOG = System.getLogger("dev.highlander.spring");
+
+    /** The beans that are singletons as a whole, even if their schedules are off. A refresh discards beans, so the references are weak. */
+    private final List<WeakReference<Object>> annotatedBeans = new CopyOnWriteArrayList<>();
+
     private final GuardedRegistrar registrar;
     private final Set<ScheduledJobs> singletons = new CopyOnWriteArraySet<>();
     private final PoolDemand poolDemand = new PoolDemand();
@@ -65,12 +75,42 @@ public final class ScheduledProcessor extends ScheduledAnnotationBeanPostProcess
         if (schedulers == null) {
             registrar.watch(bean, name);
         }
+        if (!(bean instanceof AopInfrastructureBean) && !isAnnotated(bean)) { // Spring schedules no scoped proxy
+            annotatedBeans.removeIf(discarded -> discarded.refersTo(null));
+            annotatedBeans.add(new WeakReference<>(bean));
+        }
         return bean;
+    }
+
+    /** An application that starts a bean's schedules itself may give any name, which does not lead to the {@code @Bean} method. */
+    private boolean isAnnotated(Object bean) {
+        return annotatedBeans.stream()
+                .map(WeakReference::get)
+                .anyMatch(known -> known != null && BeanIdentity.isSame(known, bean));
+    }
+
+    /** The bean factory calls this at a shutdown or a refresh. Any other caller wants to stop the bean's schedules. */
+    @Override
+    public void postProcessBeforeDestruction(Object bean, String name) {
+        super.postProcessBeforeDestruction(bean, name);
+        Class<?> caller = StackWalker.getInstance(Option.RETAIN_CLASS_REFERENCE).getCallerClass();
+        if (caller.getName().startsWith(BeanFactory.class.getPackageName())) {
+            return;
+        }
+        for (ScheduledJobs singleton : singletons) {
+            if (singleton.isOpenFor(bean)) {
+                LOG.log(
+                        Level.WARNING,
+                        "postProcessBeforeDestruction has no effect on the singleton {0}, so its jobs go on. To stop them on all"
+                                + " instances, call highlander.request(Request.pause(\"{0}\")).",
+                        singleton.key());
+            }
+        }
     }
 
     @Override
     protected void processScheduled(Scheduled schedule, Method method, Object bean) {
-        if (!AnnotatedElementUtils.hasAnnotation(method, ClusterSingleton.class)) {
+        if (!AnnotatedElementUtils.hasAnnotation(method, ClusterSingleton.class) && !isAnnotated(bean)) {
             super.processScheduled(schedule, method, bean);
         }
     }

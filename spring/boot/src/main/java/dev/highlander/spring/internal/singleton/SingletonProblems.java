@@ -12,8 +12,9 @@ final class SingletonProblems {
         return new SetupException(
                 "Two singletons have the key \"" + key + "\": " + first + " and " + second
                         + ". They would exclude each other, so one of them would never run.",
-                "Give each a key of its own. If they are @Scheduled methods that must take turns, move them into one bean, and put"
-                        + " @ClusterSingleton with this key on each method.");
+                "Give each a key of its own. For two beans of one class, remove @ClusterSingleton from that class and its methods, and put"
+                        + " one with its own key on each @Bean method. If they are @Scheduled methods that must take turns, move them"
+                        + " into one bean, and put @ClusterSingleton with this key on each method.");
     }
 
     static SetupException disagreeAboutKey(String origin, String attribute, List<String> values) {
