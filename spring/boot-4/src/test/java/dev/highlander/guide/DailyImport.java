@@ -2,14 +2,18 @@ package dev.highlander.guide;
 
 import dev.highlander.spring.ClusterSingleton;
 import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
 import java.time.ZoneOffset;
 import org.springframework.batch.core.BatchStatus;
 import org.springframework.batch.core.job.Job;
 import org.springframework.batch.core.job.JobExecution;
+import org.springframework.batch.core.job.JobInstance;
 import org.springframework.batch.core.job.parameters.JobParameters;
 import org.springframework.batch.core.job.parameters.JobParametersBuilder;
 import org.springframework.batch.core.launch.JobOperator;
 import org.springframework.batch.core.repository.JobRepository;
+import org.springframework.batch.core.step.StepExecution;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 
@@ -32,9 +36,10 @@ public class DailyImport {
         LocalDate today = LocalDate.now(ZoneOffset.UTC); // the same on all instances
         JobParameters parameters =
                 new JobParametersBuilder().addLocalDate("day", today).toJobParameters();
-        // Only the holder of the key runs the job. So an execution that seems to run is left from an earlier term.
-        for (JobExecution left : repository.findRunningJobExecutions(job.getName())) {
-            parameters = operator.recover(left).getJobParameters(); // it may be of an earlier day
+        JobInstance latest = repository.getLastJobInstance(job.getName());
+        JobExecution left = latest == null ? null : repository.getLastJobExecution(latest);
+        if (left != null && failIfBroken(left)) {
+            parameters = left.getJobParameters(); // it may be of an earlier day
         }
         JobExecution last = repository.getLastJobExecution(job.getName(), parameters);
         if (last == null || last.getStatus() != BatchStatus.COMPLETED) {
@@ -43,5 +48,27 @@ public class DailyImport {
                 throw new IllegalStateException("The import has ended as " + ended.getStatus() + ".");
             }
         }
+    }
+
+    private boolean failIfBroken(JobExecution execution) {
+        for (StepExecution step : execution.getStepExecutions()) {
+            if (isBroken(step.getStatus())) {
+                step.setStatus(BatchStatus.FAILED);
+                step.setEndTime(LocalDateTime.now(ZoneId.systemDefault()));
+                repository.update(step);
+            }
+        }
+        if (!isBroken(execution.getStatus())) {
+            return false;
+        }
+        execution.setStatus(BatchStatus.FAILED);
+        execution.setEndTime(LocalDateTime.now(ZoneId.systemDefault()));
+        repository.update(execution);
+        return true;
+    }
+
+    /** Only this class runs the job, so an execution that seems to run is left from an earlier run. */
+    private static boolean isBroken(BatchStatus status) {
+        return status.isRunning() || status == BatchStatus.UNKNOWN;
     }
 }
