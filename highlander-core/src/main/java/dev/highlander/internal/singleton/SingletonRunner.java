@@ -478,6 +478,7 @@ public final class SingletonRunner implements Child, OwnedThreads.Marking, HintE
     /** This node sees the end of its own lost term, but the server may never have learned that its connections were aborted. */
     private void termBegins(Hold hold) {
         view.reserving.termBegins(hold);
+        Objects.requireNonNull(view.fence).begin();
         OptionalLong previous = hold.previousToken();
         if (hasLostLatestTerm || previous.isEmpty() || !hold.hasSeenEndOf(previous.getAsLong())) {
             reports.tookOverAfterFailure();

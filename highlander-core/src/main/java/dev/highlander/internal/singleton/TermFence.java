@@ -5,6 +5,7 @@ import dev.highlander.internal.job.RunTerm;
 import dev.highlander.internal.shared.LockScope;
 import dev.highlander.internal.shared.ReservationShelf;
 import dev.highlander.lock.Hold;
+import dev.highlander.lock.Key;
 import dev.highlander.lock.LocalLocks;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Subscription;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
+import java.util.function.Consumer;
 import javax.annotation.concurrent.GuardedBy;
 import org.jspecify.annotations.Nullable;
 
@@ -25,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * integers as a node if just its first 32 bits match their namespace. A single number would have to match a key in all 64 bits.
  */
 public final class TermFence {
-    private static final Set<Locks> REQUIRED =
-            Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+    private static final Map<Locks, Set<Consumer<TermFence>>> REQUIRED =
+            Collections.synchronizedMap(new WeakHashMap<>());
 
     private record Marks(long ofKey, long ofTerm) {}
 
@@ -46,13 +48,30 @@ public final class TermFence {
         this.locks = locks;
     }
 
-    /** Asks for the fence on each data source that the singletons of {@code node} use. */
-    public static void requireOn(Locks node) {
-        REQUIRED.add(node);
+    /**
+     * Asks for the fence on each data source that the singletons of {@code node} use.
+     *
+     * @param onNewTerm must not block. The caller must keep it, because a strong reference from here would keep the node in memory
+     */
+    public static void requireOn(Locks node, Consumer<TermFence> onNewTerm) {
+        REQUIRED.computeIfAbsent(
+                        node, any -> Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>())))
+                .add(onNewTerm);
+    }
+
+    /** Call this for each term. Even a holder that is known to have stopped can leave a transaction, such as one that was killed in a long statement. */
+    void begin() {
+        if (isRequired() && whyOff().isEmpty()) {
+            REQUIRED.getOrDefault(locks, Set.of()).forEach(each -> each.accept(this));
+        }
+    }
+
+    public Key key() {
+        return hold.key();
     }
 
     public boolean isRequired() {
-        return REQUIRED.contains(locks);
+        return REQUIRED.containsKey(locks);
     }
 
     /** Empty if Highlander has not made {@code term}. */

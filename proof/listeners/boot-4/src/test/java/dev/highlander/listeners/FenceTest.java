@@ -9,19 +9,11 @@ import com.mchange.v2.c3p0.ComboPooledDataSource;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.highlander.Highlander;
 import dev.highlander.Term;
-import dev.highlander.WhenStuck;
 import dev.highlander.embedded.PgBouncer;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.internal.singleton.TermFence;
-import dev.highlander.internal.singleton.ThreadTerms;
 import dev.highlander.jdbc.datasource.TermDataSource;
-import dev.highlander.jdbc.internal.connection.Abort;
-import dev.highlander.jdbc.internal.loan.HandlerScope;
-import dev.highlander.lock.Lease;
-import dev.highlander.lock.Subscription;
 import dev.highlander.spring.ClusterSingleton;
-import dev.highlander.testkit.FakeLocks;
-import dev.highlander.time.Time;
 import java.io.File;
 import java.io.StringReader;
 import java.lang.reflect.Method;
@@ -30,24 +22,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Savepoint;
-import java.sql.Statement;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 import org.apache.commons.dbcp2.BasicDataSource;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,11 +42,8 @@ import org.postgresql.PGConnection;
 import org.postgresql.PGStatement;
 import org.postgresql.ds.PGSimpleDataSource;
 import org.springframework.beans.factory.annotation.Value;
-import org.springframework.boot.builder.SpringApplicationBuilder;
-import org.springframework.boot.jdbc.DataSourceBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
-import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.integration.dsl.IntegrationFlow;
 import org.springframework.integration.dsl.Pollers;
 import org.springframework.integration.file.filters.FileSystemPersistentAcceptOnceFileListFilter;
@@ -73,89 +55,11 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.util.ReflectionUtils;
 
-/** Each node has fake locks of its own, so an earlier term can keep its transaction open, as after the death of its machine. */
+/** The marks, and the clearing before the first statement of a term. */
 @Tag("thorough")
-class FenceTest {
-    private static final String BILL = "update orders set bills = bills + 1";
+class FenceTest extends FenceFixture {
     private static final String MARKS =
             "select count(*) from pg_locks where locktype = 'advisory' and pid = pg_backend_pid()";
-
-    private final PostgresServer server = PostgresServer.shared(18);
-    private final Deque<AutoCloseable> opened = new ArrayDeque<>();
-    private final String url = newDatabase();
-    private final JdbcTemplate judge = new JdbcTemplate(new DriverManagerDataSource(url));
-    private final Holder old = new Holder("shop", "billing");
-    private final Holder next = new Holder("shop", "billing");
-
-    private final class Holder implements HandlerScope.Owner {
-        final FakeLocks locks = FakeLocks.withLease(Time.system(), Lease.of(Duration.ofHours(1)))
-                .automatic();
-        final Term term;
-        volatile boolean hasKeptMessage;
-
-        Holder(String namespace, String key) {
-            CompletableFuture<Term> given = new CompletableFuture<>();
-            Highlander node =
-                    Highlander.with(FenceableLocks.of(locks, namespace)).whenStuck(WhenStuck.REPORT);
-            opened.push(locks);
-            opened.push(node.run(key, own -> {
-                given.complete(own);
-                new CountDownLatch(1).await();
-            }));
-            term = given.orTimeout(2, TimeUnit.MINUTES).join();
-        }
-
-        <T> T asLoop(Callable<T> work) throws Exception {
-            Subscription lent = ThreadTerms.lend(term);
-            try (lent) {
-                return work.call();
-            }
-        }
-
-        /** Nothing but the fence ends the calls of this handler, as in a process that has just woken. */
-        <T> T asHandler(Callable<T> work) throws Exception {
-            HandlerScope scope = HandlerScope.bind(term, this);
-            try {
-                return work.call();
-            } finally {
-                scope.close();
-            }
-        }
-
-        Connection begin(DataSource source, String... statements) throws Exception {
-            return asLoop(() -> transaction(source, statements));
-        }
-
-        void endTrust() {
-            locks.holds().get(0).deadBy(0);
-        }
-
-        TermFence fence() {
-            return TermFence.of(term).orElseThrow();
-        }
-
-        @Override
-        public boolean refusesConnections() {
-            return false;
-        }
-
-        @Override
-        public boolean allowsFence() {
-            return true;
-        }
-
-        @Override
-        public void keepCurrentMessage() {
-            hasKeptMessage = true;
-        }
-    }
-
-    @AfterEach
-    void close() throws Exception {
-        for (AutoCloseable each : opened) {
-            each.close();
-        }
-    }
 
     @ParameterizedTest
     @ValueSource(
@@ -168,14 +72,22 @@ class FenceTest {
             })
     void an_earlier_transaction_neither_blocks_the_successor_nor_commits(Class<? extends DataSource> type)
             throws Exception {
-        DataSource pool = DataSourceBuilder.create().type(type).url(url).build();
-        if (pool instanceof org.apache.tomcat.jdbc.pool.DataSource tomcat) {
-            tomcat.setInitialSize(0);
-            opened.push(() -> tomcat.close(true));
-        } else if (pool instanceof AutoCloseable closeable) {
-            opened.push(closeable);
-        }
-        assertFences(TermDataSource.fenced(pool));
+        assertFences(TermDataSource.fenced(pool(type, url)));
+    }
+
+    /** Nodes of different versions must find each other's transactions, so these numbers and the kind of lock never change. */
+    @Test
+    void it_takes_and_finds_the_marks_of_the_released_format() throws Exception {
+        Connection released = transaction(
+                pool(url), "select pg_advisory_xact_lock_shared(7), pg_advisory_xact_lock_shared(3386074310223448364)");
+
+        Connection own = next.begin(fenced(url), BILL);
+
+        assertThat(released.isValid(60)).isFalse();
+        String sharedOnOneNumber = MARKS + " and mode = 'ShareLock' and objsubid = 1";
+        assertThat(ask(own, sharedOnOneNumber)).isEqualTo("2");
+        assertThat(ask(own, sharedOnOneNumber + " and classid = 788381861 and objid = 468830508"))
+                .isEqualTo("1");
     }
 
     @Test
@@ -216,19 +128,10 @@ class FenceTest {
     }
 
     private ConfigurableApplicationContext startWithSwitch(Class<?> flow, String... properties) {
-        FakeLocks locks = FakeLocks.withLease(Time.system(), Lease.of(Duration.ofHours(1)))
-                .automatic();
-        ConfigurableApplicationContext started = new SpringApplicationBuilder(
+        ConfigurableApplicationContext started = withSwitch(
                         ListenerContract.Application.class, SilentDatabase.Beans.class, flow)
-                .properties(
-                        "database=" + url,
-                        "highlander.fence-transactions=true",
-                        "highlander.when-stuck=halt",
-                        "spring.main.banner-mode=off")
+                .properties("database=" + url)
                 .properties(properties)
-                .initializers(context -> {
-                    context.getBeanFactory().registerSingleton("locks", FenceableLocks.of(locks, "shop"));
-                })
                 .run();
         opened.push(started);
         return started;
@@ -277,15 +180,6 @@ class FenceTest {
                     .handle(order -> new JdbcTemplate(pool).update(BILL))
                     .get();
         }
-    }
-
-    private void assertFences(DataSource pool) throws Exception {
-        Connection left = old.begin(pool, BILL);
-
-        next.begin(pool, BILL).commit();
-
-        assertThatThrownBy(left::commit).isInstanceOf(SQLException.class);
-        assertThat(bills()).isOne();
     }
 
     @Test
@@ -502,52 +396,5 @@ class FenceTest {
                 .skip(before)
                 .filter(line -> line.contains(session) && line.contains("select"))
                 .toList();
-    }
-
-    /** A wait for a row fails in the end, so that a missing fence fails a test instead of hanging it. */
-    private String newDatabase() {
-        String name = server.newDatabase();
-        new JdbcTemplate(new DriverManagerDataSource(server.url(name)))
-                .execute("create table orders as select 0 as bills; alter database " + name
-                        + " set lock_timeout = '30s'");
-        return server.url(name);
-    }
-
-    private HikariDataSource pool(String at) {
-        HikariDataSource pool = new HikariDataSource();
-        pool.setJdbcUrl(at);
-        pool.setMinimumIdle(0);
-        opened.push(pool);
-        return pool;
-    }
-
-    private DataSource fenced(String at) {
-        return TermDataSource.fenced(pool(at));
-    }
-
-    private Connection transaction(DataSource source, String... statements) throws SQLException {
-        Connection connection = source.getConnection();
-        opened.push(() -> Abort.closeQuietly(connection));
-        connection.setAutoCommit(false);
-        for (String sql : statements) {
-            connection.createStatement().execute(sql);
-        }
-        return connection;
-    }
-
-    private int bills() {
-        return judge.queryForObject("select sum(bills) from orders", Integer.class);
-    }
-
-    private static String ask(Connection connection, String query) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(query)) {
-            assertThat(row.next()).isTrue();
-            return row.getString(1);
-        }
-    }
-
-    private static <T> Future<T> inBackground(Callable<T> work) {
-        return new SimpleAsyncTaskExecutor().submit(work);
     }
 }

@@ -77,20 +77,29 @@ final class Clearing {
         return !cleared.contains(postgres);
     }
 
-    /** {@code isInTransaction} is true if something has begun one before the work's first statement, such as a hook of the pool. */
-    void run(Connection postgres, boolean isInTransaction) throws SQLException {
-        boolean switchesMode = !isInTransaction && !postgres.getAutoCommit();
-        if (switchesMode) {
-            postgres.setAutoCommit(true);
+    /** Returns when no earlier transaction is left. */
+    void run(Connection postgres) throws SQLException {
+        TransactionState.withoutBeginning(postgres, () -> {
+            if (AdvisoryLocks.existOn(postgres, marks.termMark())) {
+                endAll(postgres);
+            }
+        });
+        cleared.add(postgres);
+    }
+
+    /** Tells the earlier transactions to end, but does not wait for them. So the connection does not count as cleared. */
+    static void runWithoutWaiting(Connection postgres, TermFence marks) throws SQLException {
+        if (!AdvisoryLocks.existOn(postgres, marks.termMark())) {
+            return;
         }
-        try {
-            endAll(postgres);
-        } finally {
-            if (switchesMode && !postgres.isClosed()) {
-                postgres.setAutoCommit(false);
+        List<Leftover> left = list(postgres, marks);
+        if (marks.excludesSuccessor()) {
+            for (Leftover each : left) {
+                if (each.pid == 0 || !end(postgres, marks.key(), each)) {
+                    Scope.LOG.log(Level.WARNING, marks.key() + ": other work may wait for " + describe(each, false));
+                }
             }
         }
-        cleared.add(postgres);
     }
 
     private void endAll(Connection postgres) throws SQLException {
@@ -98,10 +107,10 @@ final class Clearing {
         Set<Leftover> ended = new HashSet<>();
         Subscription report = null;
         try {
-            for (List<Leftover> left = list(postgres); !left.isEmpty(); left = list(postgres)) {
+            for (List<Leftover> left = list(postgres, marks); !left.isEmpty(); left = list(postgres, marks)) {
                 check.ensureNoSuccessor();
                 for (Leftover each : left) {
-                    boolean isEnding = ended.contains(each) || (end(postgres, each) && ended.add(each));
+                    boolean isEnding = ended.contains(each) || (end(postgres, term.key(), each) && ended.add(each));
                     if (report == null && (!isEnding || System.nanoTime() - began > BLOCKED_AFTER_NANOS)) {
                         report = report(each, isEnding);
                     }
@@ -115,7 +124,7 @@ final class Clearing {
         }
     }
 
-    private List<Leftover> list(Connection postgres) throws SQLException {
+    private static List<Leftover> list(Connection postgres, TermFence marks) throws SQLException {
         try (PreparedStatement statement = prepare(postgres, LIST, marks.keyMark(), marks.termMark());
                 ResultSet rows = statement.executeQuery()) {
             List<Leftover> left = new ArrayList<>();
@@ -127,15 +136,17 @@ final class Clearing {
     }
 
     /** Returns false if this role may not end the session. */
-    private boolean end(Connection postgres, Leftover leftover) throws SQLException {
+    private static boolean end(Connection postgres, Key key, Leftover leftover) throws SQLException {
         Savepoint before = postgres.getAutoCommit() ? null : postgres.setSavepoint();
         try (PreparedStatement statement = prepare(postgres, END, leftover.pid, leftover.transaction);
                 ResultSet rows = statement.executeQuery()) {
             if (rows.next()) {
                 Scope.LOG.log(
                         Level.WARNING,
-                        term.key() + ": ended the Postgres session " + leftover.pid
-                                + ", because an earlier term had left a transaction open in it.");
+                        key + ": ended the Postgres session " + leftover.pid
+                                + ", because an earlier term had left a transaction open in it."
+                                + " If no holder has failed, a second deployment may use this database with the same namespace:"
+                                + " give each its own.");
             }
             return true;
         } catch (SQLException e) {
@@ -152,7 +163,13 @@ final class Clearing {
     }
 
     private Subscription report(Leftover leftover, boolean isPermitted) {
-        String why = "the work waits for a transaction of an earlier term";
+        String why = "the work waits for " + describe(leftover, isPermitted);
+        Scope.LOG.log(Level.WARNING, term.key() + ": " + why);
+        return marks.reportBlocked(why);
+    }
+
+    private static String describe(Leftover leftover, boolean isPermitted) {
+        String why = "a transaction of an earlier term";
         if (leftover.pid == 0) {
             why += ", which is prepared. Let its transaction manager recover it, or see pg_prepared_xacts.";
         } else if (isPermitted) {
@@ -161,8 +178,7 @@ final class Clearing {
             why += " in the Postgres session " + leftover.pid + ", which its role has no permission to end."
                     + " End the session yourself, or grant that role pg_signal_backend, which does not cover a superuser's session.";
         }
-        Scope.LOG.log(Level.WARNING, term.key() + ": " + why);
-        return marks.reportBlocked(why);
+        return why;
     }
 
     /** A stop does not end the usual short wait, as it does not end a statement. */

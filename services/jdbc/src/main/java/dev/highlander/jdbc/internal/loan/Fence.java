@@ -2,11 +2,11 @@ package dev.highlander.jdbc.internal.loan;
 
 import dev.highlander.Term;
 import dev.highlander.internal.singleton.TermFence;
-import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.Objects;
+import java.util.Set;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -21,24 +21,7 @@ final class Fence {
     private static final String MARK =
             "select pg_catalog.pg_advisory_xact_lock_shared(?), pg_catalog.pg_advisory_xact_lock_shared(?)";
 
-    /** Only the driver knows of a transaction that JTA or an unwrapped connection has begun or ended. */
-    private static final ClassValue<Method> TRANSACTION_STATE = new ClassValue<>() {
-        @Override
-        protected Method computeValue(Class<?> connection) {
-            try {
-                return connection.getMethod("getTransactionState");
-            } catch (NoSuchMethodException e) {
-                throw new IllegalStateException("Highlander can't fence transactions with this Postgres driver.", e);
-            }
-        }
-    };
-
-    /** The constants have the names of the driver's own. */
-    private enum Transaction {
-        IDLE,
-        OPEN,
-        FAILED
-    }
+    private static final Set<String> ROW_WRITES = Set.of("insertRow", "updateRow", "deleteRow");
 
     interface Check {
         /** Throws if a successor may have started, or if the connection is cut. */
@@ -71,7 +54,7 @@ final class Fence {
     }
 
     boolean needsEarlyClearing() throws SQLException {
-        return fixed != null && clearing.isNeeded(fixed) && transactionOf(fixed) == Transaction.IDLE;
+        return fixed != null && clearing.isNeeded(fixed) && TransactionState.of(fixed) == TransactionState.IDLE;
     }
 
     void clearEarly() throws SQLException {
@@ -96,6 +79,8 @@ final class Fence {
     void before(JdbcMethod method, @Nullable Object subject, boolean wasUnwrapped) throws SQLException {
         if (method.executes) {
             beforeStatement(subject instanceof String sql ? sql : "");
+        } else if (ROW_WRITES.contains(method.name)) {
+            beforeStatement("update"); // the driver makes the statement for this row of a result set
         } else if (method.name.equals("setSavepoint")) {
             beforeStatement(""); // a rollback to the savepoint would drop a later mark
         } else if (method.name.equals("commit")
@@ -115,24 +100,33 @@ final class Fence {
         if (postgres == null) {
             return;
         }
-        Transaction transaction = transactionOf(postgres);
-        if (transaction == Transaction.IDLE) {
+        TransactionState transaction = TransactionState.of(postgres);
+        if (transaction == TransactionState.IDLE) {
             marked = null;
             clear(postgres);
         }
-        if (transaction != Transaction.FAILED
+        if (postgres.getAutoCommit()) {
+            if (!Unfenced.hasReportedAutocommit(marks.key()) && WritingSql.writes(sql) && canFence(postgres)) {
+                Unfenced.reportAutocommit(marks.key());
+            }
+        } else if (transaction != TransactionState.FAILED
                 && !postgres.equals(marked)
-                && !postgres.getAutoCommit()
                 && !LeadingSql.mustPrecedeQueries(sql)) {
             clear(postgres); // only if a hook of the pool has begun this transaction
-            mark(postgres);
+            if (canFence(postgres)) {
+                mark(postgres);
+            }
         }
+    }
+
+    private static boolean canFence(Connection postgres) {
+        return !AdvisoryLocks.areKnownToBeMissing(postgres);
     }
 
     /** A transaction is still unmarked if it has written only by {@code COPY}, for example. */
     private void beforeCommit() throws SQLException {
         Connection postgres = postgres();
-        if (postgres != null && transactionOf(postgres) == Transaction.OPEN) {
+        if (postgres != null && canFence(postgres) && TransactionState.of(postgres) == TransactionState.OPEN) {
             beforeStatement("");
             check.ensureNoSuccessor();
         }
@@ -140,7 +134,10 @@ final class Fence {
 
     private void clear(Connection postgres) throws SQLException {
         if (clearing.isNeeded(postgres)) {
-            clearing.run(postgres, transactionOf(postgres) != Transaction.IDLE);
+            clearing.run(postgres);
+            if (!canFence(postgres)) {
+                Unfenced.report(source, "its server does not have the advisory locks of Postgres");
+            }
         }
     }
 
@@ -173,15 +170,6 @@ final class Fence {
             return handle.isWrapperFor(Fence.class);
         } catch (SQLException | RuntimeException e) {
             return false;
-        }
-    }
-
-    private static Transaction transactionOf(Connection postgres) throws SQLException {
-        try {
-            return Transaction.valueOf(
-                    String.valueOf(TRANSACTION_STATE.get(postgres.getClass()).invoke(postgres)));
-        } catch (ReflectiveOperationException e) {
-            throw DetachedCall.unchecked(e.getCause() == null ? e : e.getCause());
         }
     }
 }

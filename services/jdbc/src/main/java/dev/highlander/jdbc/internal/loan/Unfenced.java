@@ -3,18 +3,22 @@ package dev.highlander.jdbc.internal.loan;
 import dev.highlander.internal.singleton.TermFence;
 import dev.highlander.jdbc.internal.connection.PoolSettings;
 import dev.highlander.jdbc.internal.connection.PublicUrl;
+import dev.highlander.lock.Key;
 import java.lang.System.Logger.Level;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentHashMap;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
-/** Names each data source once whose transactions stay unfenced, although the application has asked for the fence. */
+/** Names each data source and each key once whose writes stay unfenced, although the application has asked for the fence. */
 final class Unfenced {
     private static final Set<Object> NAMED =
             Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+
+    private static final Set<Key> IN_AUTOCOMMIT = ConcurrentHashMap.newKeySet();
 
     private Unfenced() {}
 
@@ -36,7 +40,21 @@ final class Unfenced {
         }
     }
 
-    private static String nameOf(DataSource source) {
+    static boolean hasReportedAutocommit(Key key) {
+        return IN_AUTOCOMMIT.contains(key);
+    }
+
+    static void reportAutocommit(Key key) {
+        if (IN_AUTOCOMMIT.add(key)) {
+            Scope.LOG.log(
+                    Level.WARNING,
+                    key
+                            + ": a write in autocommit mode is not fenced, so it can arrive after the next holder has started."
+                            + " Make it in a transaction, with @Transactional, a TransactionTemplate or setAutoCommit(false).");
+        }
+    }
+
+    static String nameOf(DataSource source) {
         return "the data source " + PoolSettings.typeOf(source)
                 + PoolSettings.urlOf(source)
                         .map(url -> " for " + PublicUrl.of(url))

@@ -30,6 +30,10 @@ import org.springframework.aop.framework.AopConfigException;
 import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvisingPostProcessor;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.StaticMethodMatcherPointcut;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.SmartInstantiationAwareBeanPostProcessor;
 import org.springframework.core.PriorityOrdered;
 import org.springframework.util.ClassUtils;
@@ -44,7 +48,10 @@ import org.springframework.util.ReflectionUtils;
  * that all other wrappers wrap the proxy.
  */
 public final class TermConnections extends AbstractBeanFactoryAwareAdvisingPostProcessor
-        implements SmartInstantiationAwareBeanPostProcessor, PriorityOrdered {
+        implements SmartInstantiationAwareBeanPostProcessor,
+                PriorityOrdered,
+                SmartInitializingSingleton,
+                DisposableBean {
     private static final long serialVersionUID = 1; // a base class of Spring is serializable
 
     public static final String BEAN = "highlanderTermConnections";
@@ -62,11 +69,34 @@ public final class TermConnections extends AbstractBeanFactoryAwareAdvisingPostP
 
     private final boolean fencesTransactions;
 
+    /** Null unless transactions are fenced. */
+    private transient @Nullable TakeoverClearing clearing;
+
     public TermConnections(boolean fencesTransactions) {
         this.fencesTransactions = fencesTransactions;
         advisor = new DefaultPointcutAdvisor(new Methods(), new Tie());
         setProxyTargetClass(true);
         setOrder(HIGHEST_PRECEDENCE);
+    }
+
+    @Override
+    public void setBeanFactory(BeanFactory beans) {
+        super.setBeanFactory(beans);
+        clearing = fencesTransactions ? new TakeoverClearing((ConfigurableListableBeanFactory) beans) : null;
+    }
+
+    @Override
+    public void afterSingletonsInstantiated() {
+        if (clearing != null) {
+            clearing.open();
+        }
+    }
+
+    @Override
+    public void destroy() {
+        if (clearing != null) {
+            clearing.close();
+        }
     }
 
     @Override
@@ -81,8 +111,8 @@ public final class TermConnections extends AbstractBeanFactoryAwareAdvisingPostP
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
         // Here, because another bean may start a singleton as soon as it has either of the two.
-        if (fencesTransactions && (bean instanceof Highlander node ? node.locks() : bean) instanceof Locks locks) {
-            TermFence.requireOn(locks);
+        if (clearing != null && (bean instanceof Highlander node ? node.locks() : bean) instanceof Locks locks) {
+            TermFence.requireOn(locks, clearing);
         }
         if (handedOut.remove(name)) {
             return bean;

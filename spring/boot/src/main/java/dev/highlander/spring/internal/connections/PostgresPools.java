@@ -1,0 +1,81 @@
+package dev.highlander.spring.internal.connections;
+
+import dev.highlander.jdbc.internal.connection.Getters;
+import dev.highlander.jdbc.internal.connection.PoolSettings;
+import dev.highlander.jdbc.internal.loan.KnownPool;
+import dev.highlander.spring.internal.locks.JdbcUrls;
+import java.lang.System.Logger.Level;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+
+/** Finds the application's pools for Postgres among its beans. */
+final class PostgresPools {
+    private static final System.Logger LOG = System.getLogger("dev.highlander.spring");
+
+    /** Of Tomcat's pool, DBCP and c3p0. Most of their other counters would start the pool. */
+    private static final List<String> COUNTERS =
+            List.of("getPoolSize", "getNumIdle", "getNumActive", "getNumUserPools");
+
+    private PostgresPools() {}
+
+    /** Returns each pool once, even if several beans wrap it. This may wait for a pool that is starting. */
+    static Set<DataSource> primaryAndStarted(ConfigurableListableBeanFactory beans) {
+        Set<DataSource> pools = Collections.newSetFromMap(new IdentityHashMap<>());
+        poolOf(() -> beans.getBeanProvider(DataSource.class).getIfUnique()).ifPresent(pools::add);
+        for (String name : beans.getBeanNamesForType(DataSource.class, false, false)) {
+            if (beans.containsSingleton(name)) {
+                poolOf(() -> beans.getBean(name, DataSource.class))
+                        .filter(PostgresPools::hasStarted)
+                        .ifPresent(pools::add);
+            }
+        }
+        return pools;
+    }
+
+    private static Optional<DataSource> poolOf(Supplier<@Nullable DataSource> bean) {
+        try {
+            return Optional.ofNullable(bean.get())
+                    .flatMap(PoolSettings::of)
+                    .filter(settings -> JdbcUrls.kind(settings.url()).equals("postgresql"))
+                    .map(settings -> withoutProxies(poolIn(settings)));
+        } catch (RuntimeException e) {
+            LOG.log(
+                    Level.DEBUG,
+                    "A data source can't be read, so the fence clears it only when a singleton uses it.",
+                    e);
+            return Optional.empty();
+        }
+    }
+
+    /** Skips the wrappers around a known pool, because they may need the tenant of a request. */
+    private static DataSource poolIn(PoolSettings bean) {
+        for (PoolSettings layer = bean; layer != null; layer = layer.inner()) {
+            for (Class<?> type = layer.source().getClass(); type != null; type = type.getSuperclass()) {
+                KnownPool kind = KnownPool.of(type);
+                if (kind != null && kind != KnownPool.UNPOOLED) {
+                    return layer.source();
+                }
+            }
+        }
+        return bean.source();
+    }
+
+    private static DataSource withoutProxies(DataSource source) {
+        return AopProxyUtils.getSingletonTarget(source) instanceof DataSource target ? withoutProxies(target) : source;
+    }
+
+    private static boolean hasStarted(DataSource pool) {
+        return Getters.LENIENT.value(pool, "isRunning") instanceof Boolean ofHikari
+                ? ofHikari
+                : COUNTERS.stream()
+                        .anyMatch(getter -> Getters.LENIENT.value(pool, getter) instanceof Integer count && count > 0);
+    }
+}
