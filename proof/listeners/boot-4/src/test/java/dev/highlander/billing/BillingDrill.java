@@ -12,11 +12,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /** Strikes the holder while all its works are about to commit. Each successor is the holder at the next fault. */
 final class BillingDrill implements AutoCloseable {
-    /** How long a fault lasts after the last takeover, unless all works bill again before. */
+    /** How long a fault lasts after the last takeover, unless all works bill again before, and the nightly job's row is free. */
     private static final Duration OBSERVATION = Duration.ofSeconds(5);
 
     enum Fault {
@@ -34,12 +37,17 @@ final class BillingDrill implements AutoCloseable {
         }
     }
 
-    record Outcome(Fault fault, int doubleCharges, boolean hasHalted, List<Recovery> recoveries) {
+    /** {@code nightlyMillis} is how long the nightly job's row stayed locked after its takeover. ShedLock has no takeover between two runs. */
+    record Outcome(
+            Fault fault, int doubleCharges, boolean hasHalted, List<Recovery> recoveries, OptionalLong nightlyMillis) {
         @Override
         public String toString() {
             return fault + ": " + doubleCharges + " double charges, " + (hasHalted ? "a halt" : "no halt")
                     + "; ms to takeover + to billing: "
-                    + recoveries.stream().map(Recovery::toString).collect(Collectors.joining(", "));
+                    + recoveries.stream().map(Recovery::toString).collect(Collectors.joining(", "))
+                    + (nightlyMillis.isPresent()
+                            ? "; ms from takeover to the nightly job's row: " + nightlyMillis.getAsLong()
+                            : "");
         }
     }
 
@@ -86,6 +94,13 @@ final class BillingDrill implements AutoCloseable {
 
     private Outcome drill(Fault fault, Instance holder, Instance successor) throws IOException {
         int earlierDoubles = books.doubleCharges();
+        boolean hasNightlyJob = contender != Contender.SHEDLOCK;
+        if (hasNightlyJob) {
+            holder.awaitTimeOf(Event.TOOK_OVER, Clerk.NIGHTLY);
+            holder.send(Command.CLOSE_THE_DAY);
+            holder.awaitTimeOf(Event.IN_TRANSACTION, Clerk.NIGHTLY);
+        }
+        CompletableFuture<Long> customer = books.visitAccount();
         holder.send(Command.STALL_PARTNER);
         holder.awaitAllWorks(Event.IN_TRANSACTION);
         assertThat(holder.timesOf(Event.STOPPED))
@@ -95,8 +110,10 @@ final class BillingDrill implements AutoCloseable {
         strike(fault, holder);
         letContend(successor);
         successor.awaitAllWorks(Event.TOOK_OVER);
+        long nightlyTakeover = hasNightlyJob ? successor.awaitTimeOf(Event.TOOK_OVER, Clerk.NIGHTLY) : 0;
         long observedUntil = System.currentTimeMillis() + OBSERVATION.toMillis();
-        await().atMost(Instance.TIMEOUT).until(() -> billsAll(successor) || System.currentTimeMillis() > observedUntil);
+        await().atMost(Instance.TIMEOUT)
+                .until(() -> (billsAll(successor) && customer.isDone()) || System.currentTimeMillis() > observedUntil);
 
         Map<String, Long> duringFault = books.firstCommitsOf(successor.name());
         boolean hasHalted = false;
@@ -116,7 +133,11 @@ final class BillingDrill implements AutoCloseable {
                         commits.get(work) - takeovers.get(work),
                         !duringFault.containsKey(work)))
                 .toList();
-        return new Outcome(fault, books.doubleCharges() - earlierDoubles, hasHalted, recoveries);
+        long servedAt = customer.orTimeout(Instance.TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                .join();
+        OptionalLong nightlyMillis =
+                hasNightlyJob ? OptionalLong.of(Math.max(0, servedAt - nightlyTakeover)) : OptionalLong.empty();
+        return new Outcome(fault, books.doubleCharges() - earlierDoubles, hasHalted, recoveries, nightlyMillis);
     }
 
     private static void strike(Fault fault, Instance holder) {

@@ -21,6 +21,7 @@ class BillingDrillTest {
         assertThat(drill(Contender.FENCED)).allSatisfy(outcome -> {
             assertThat(outcome.doubleCharges()).isZero();
             assertThat(outcome.recoveries()).noneMatch(Recovery::isBlocked);
+            assertThat(outcome.nightlyMillis().orElseThrow()).isLessThan(2000);
         });
     }
 

@@ -2,6 +2,8 @@ package dev.highlander.billing;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import dev.highlander.Highlander;
+import dev.highlander.Request;
 import dev.highlander.SingletonListener;
 import dev.highlander.State;
 import dev.highlander.spring.ClusterSingleton;
@@ -11,6 +13,7 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 import net.javacrumbs.shedlock.core.DefaultLockingTaskExecutor;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -34,6 +37,7 @@ import org.springframework.transaction.PlatformTransactionManager;
 final class BillingNode {
     enum Command {
         SCHEDULE_WITH_SHEDLOCK,
+        CLOSE_THE_DAY,
         STALL_PARTNER,
         RESUME_PARTNER
     }
@@ -48,7 +52,7 @@ final class BillingNode {
     private BillingNode() {}
 
     /** The arguments are the contender, the node's name, the database's URL, and the lease in seconds. */
-    public static void main(String[] args) throws IOException {
+    public static void main(String[] args) throws IOException, InterruptedException {
         Contender contender = Contender.valueOf(args[0]);
         Duration lease = Duration.ofSeconds(Long.parseLong(args[3]));
         SpringApplicationBuilder application = new SpringApplicationBuilder(BillingNode.class, Clerk.class)
@@ -70,6 +74,8 @@ final class BillingNode {
         for (String line = commands.readLine(); line != null; line = commands.readLine()) {
             switch (Command.valueOf(line)) {
                 case SCHEDULE_WITH_SHEDLOCK -> Clerk.WORKS.forEach(work -> scheduleWithShedLock(context, work, lease));
+                case CLOSE_THE_DAY ->
+                    System.out.println(context.getBean(Highlander.class).request(Request.runNow(Clerk.NIGHTLY)));
                 case STALL_PARTNER -> context.getBean(Clerk.class).stallPartner();
                 case RESUME_PARTNER -> context.getBean(Clerk.class).resumePartner();
             }
@@ -117,6 +123,12 @@ final class BillingNode {
         @ClusterSingleton("job")
         public void job() {
             clerk.billNext("job");
+        }
+
+        @Scheduled(initialDelay = 1, fixedRate = 1, timeUnit = TimeUnit.DAYS)
+        @ClusterSingleton(Clerk.NIGHTLY)
+        public void nightly() {
+            clerk.closeTheDay();
         }
 
         @Bean

@@ -2,8 +2,11 @@ package dev.highlander.billing;
 
 import dev.highlander.embedded.PostgresServer;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /** The application's database, which judges the drill. The application's role has no special rights. */
@@ -24,6 +27,7 @@ final class Books implements AutoCloseable {
                 create table orders (id bigserial primary key, work text, billed boolean default false);
                 create index on orders (work, id) where not billed;
                 create table charges (id bigint, work text, node text);
+                create table accounts as select 0 as balance;
                 create table shedlock (name text primary key, lock_until timestamp, locked_at timestamp, locked_by text)""");
         Clerk.WORKS.forEach(
                 work -> database.update("insert into orders (work) select ? from generate_series(1, 30000)", work));
@@ -44,6 +48,15 @@ final class Books implements AutoCloseable {
                         node)
                 .stream()
                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+    }
+
+    /** A customer waits for the row of the nightly job. Returns when it got that row, in milliseconds since the epoch. */
+    CompletableFuture<Long> visitAccount() {
+        JdbcTemplate customer = new JdbcTemplate(new DriverManagerDataSource(urlOfApplication(server.port())));
+        return new SimpleAsyncTaskExecutor().submitCompletable(() -> {
+            customer.update("update accounts set balance = balance + 1");
+            return System.currentTimeMillis();
+        });
     }
 
     int doubleCharges() {

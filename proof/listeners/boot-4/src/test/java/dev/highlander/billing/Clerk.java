@@ -11,6 +11,9 @@ final class Clerk {
     /** Each work has its own key and its own orders. */
     static final List<String> WORKS = List.of("loop", "job", "poller");
 
+    /** The key of a job that runs once a day, so a successor takes no connection for it. */
+    static final String NIGHTLY = "nightly";
+
     private static final long PARTNER_MILLIS = 100;
 
     private final JdbcTemplate database;
@@ -35,6 +38,17 @@ final class Clerk {
         database.update("update orders set billed = true where id = ?", order);
         callPartner(work);
         Term.current().ifPresent(Term::ensureHeld);
+    }
+
+    /** Never reaches its commit, so only the end of its session frees its row. */
+    void closeTheDay() {
+        transaction.executeWithoutResult(any -> {
+            database.update("update accounts set balance = 0");
+            BillingNode.report(BillingNode.Event.IN_TRANSACTION, NIGHTLY);
+            while (true) {
+                callPartner(NIGHTLY);
+            }
+        });
     }
 
     /** Keeps each work inside its next transaction, so that the drill can aim its fault. */

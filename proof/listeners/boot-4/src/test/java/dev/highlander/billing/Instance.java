@@ -53,10 +53,15 @@ record Instance(NodeProcess process, SilentProxy wire) implements AutoCloseable 
     }
 
     void awaitAllWorks(Event event) {
-        await(event + " in " + process.log())
+        Clerk.WORKS.forEach(work -> awaitTimeOf(event, work));
+    }
+
+    long awaitTimeOf(Event event, String work) {
+        return await(event + " of " + work + " in " + process.log())
                 .atMost(TIMEOUT)
                 .failFast(() -> !process.isAlive())
-                .until(() -> allWorksHad(event));
+                .until(() -> timesOf(event), times -> times.containsKey(work))
+                .get(work);
     }
 
     @Override
