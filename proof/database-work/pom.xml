@@ -11,7 +11,7 @@
   <artifactId>highlander-database-work</artifactId>
 
   <name>Highlander database work</name>
-  <description>Compares healthy database work with and without the annotation. Not published.</description>
+  <description>Compares database work with and without the annotation, also in outages. Not published.</description>
 
   <properties>
     <!-- An application has starters, and uses what comes with them. -->
@@ -60,6 +60,20 @@
       <groupId>dev.highlander</groupId>
       <artifactId>highlander-embedded-postgres</artifactId>
       <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.highlander</groupId>
+      <artifactId>highlander-drills</artifactId>
+      <scope>test</scope>
+      <!-- The applications must not find the other lock services. -->
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.mariadb.jdbc</groupId>
+      <artifactId>mariadb-java-client</artifactId>
+      <version>${mariadb-java-client.version}</version>
+      <scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>

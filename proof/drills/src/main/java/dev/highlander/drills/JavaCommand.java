@@ -26,7 +26,7 @@ public final class JavaCommand {
         return of(jar + File.pathSeparator + Path.of(beside), main, 96, arguments);
     }
 
-    static List<String> of(String classPath, Class<?> main, int heap, List<String> arguments) {
+    public static List<String> of(String classPath, Class<?> main, int heap, List<String> arguments) {
         List<String> words = new ArrayList<>();
         words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         words.addAll(List.of("-Xshare:auto", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx" + heap + "m"));

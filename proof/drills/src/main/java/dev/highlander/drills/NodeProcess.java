@@ -75,6 +75,11 @@ public final class NodeProcess implements AutoCloseable {
         return process.isAlive();
     }
 
+    /** Throws if the process is still alive. */
+    public int exitCode() {
+        return process.exitValue();
+    }
+
     /** Tells the node, which may not be listening. */
     public void order(String order) {
         try {
