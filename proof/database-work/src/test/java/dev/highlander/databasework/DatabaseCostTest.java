@@ -92,6 +92,13 @@ class DatabaseCostTest {
         compare("virtual threads", server.port(), TIME, "spring.threads.virtual.enabled=true");
     }
 
+    /** Calls are detached whenever TLS is possible, so this server needs no certificate. */
+    @Test
+    @Order(4)
+    void with_a_socket_timeout() throws Exception {
+        compare("socket timeout", server.port(), TIME, "spring.datasource.hikari.data-source-properties.socketTimeout=60");
+    }
+
     /** Here the plain side uses the pool itself, and the other side the bean that Highlander has proxied. */
     @Test
     @Order(5)
