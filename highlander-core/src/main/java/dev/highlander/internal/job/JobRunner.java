@@ -189,7 +189,7 @@ final class JobRunner {
 
     /** Runs after the step of the whole group, so that the key stays reserved if another of its jobs begins now. */
     private void freeIfAtRest() {
-        if (machine.isAtRest() && !hasBackground()) {
+        if (machine.isAtRest() && !hasBackgroundWork()) {
             reservation.free();
         }
     }
@@ -277,7 +277,7 @@ final class JobRunner {
     }
 
     /** May be called on any thread. */
-    boolean hasBackground() {
+    boolean hasBackgroundWork() {
         return inBackground.get() > 0;
     }
 
@@ -316,7 +316,7 @@ final class JobRunner {
     /** Whether a stop would neither wait for this job nor drop a request, and a successor could read its record. */
     boolean isBetweenRuns() {
         return machine.isBetweenRuns()
-                && !hasBackground()
+                && !hasBackgroundWork()
                 && job.storage().problem().isEmpty()
                 && showHold();
     }
@@ -346,7 +346,7 @@ final class JobRunner {
     }
 
     boolean isDone() {
-        return machine.isDone() && !hasBackground();
+        return machine.isDone() && !hasBackgroundWork();
     }
 
     boolean endsWithNode() {

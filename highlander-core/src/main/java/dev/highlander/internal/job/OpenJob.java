@@ -170,7 +170,7 @@ public final class OpenJob {
         JobRecord record = shown;
         JobRunner present = runner;
         return present != null
-                && !present.hasBackground()
+                && !present.hasBackgroundWork()
                 && (storage.isAbsent() || storage.problem().isEmpty())
                 && record.open().isEmpty()
                 && record.retryAt() == JobRecord.NEVER

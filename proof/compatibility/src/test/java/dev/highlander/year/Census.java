@@ -29,7 +29,8 @@ record Census(Map<String, Long> objects, long threads, long descriptors, long ro
      *
      * @param settle how long the second census may be repeated, because some things are kept for a time
      */
-    static void assertNothingGrows(String name, int rounds, Round round, Callable<Long> rows, Duration settle) throws Exception {
+    static void assertNothingGrows(String name, int rounds, Round round, Callable<Long> rows, Duration settle)
+            throws Exception {
         take(rows); // loads its own classes
         for (int i = 0; i < rounds; i++) {
             round.run(i);
@@ -40,17 +41,20 @@ record Census(Map<String, Long> objects, long threads, long descriptors, long ro
             round.run(i);
         }
         System.out.println(name + ", after " + 10 * rounds + " rounds: " + take(rows));
-        await().pollInSameThread().pollInterval(Duration.ofSeconds(5)).atMost(settle).untilAsserted(() -> {
-            Census late = take(rows);
-            Map<String, Long> growth = new TreeMap<>(late.objects);
-            growth.replaceAll((type, count) -> count - early.objects.getOrDefault(type, 0L));
-            growth.values().removeIf(more -> more < 9L * rounds / 2);
-            assertThat(growth).as("further objects").isEmpty();
-            assertThat(late.threads).as("threads").isLessThan(early.threads + FEW);
-            assertThat(late.descriptors).as("descriptors").isLessThan(early.descriptors + FEW);
-            assertThat(late.rows).as("rows").isLessThan(early.rows + FEW);
-            System.out.println(name + ", at rest: " + late);
-        });
+        await().pollInSameThread()
+                .pollInterval(Duration.ofSeconds(5))
+                .atMost(settle)
+                .untilAsserted(() -> {
+                    Census late = take(rows);
+                    Map<String, Long> growth = new TreeMap<>(late.objects);
+                    growth.replaceAll((type, count) -> count - early.objects.getOrDefault(type, 0L));
+                    growth.values().removeIf(more -> more < 9L * rounds / 2);
+                    assertThat(growth).as("further objects").isEmpty();
+                    assertThat(late.threads).as("threads").isLessThan(early.threads + FEW);
+                    assertThat(late.descriptors).as("descriptors").isLessThan(early.descriptors + FEW);
+                    assertThat(late.rows).as("rows").isLessThan(early.rows + FEW);
+                    System.out.println(name + ", at rest: " + late);
+                });
     }
 
     /** Leaves out the thousands of classes with few objects, because a list of them would itself look like growth. */
@@ -76,6 +80,7 @@ record Census(Map<String, Long> objects, long threads, long descriptors, long ro
 
     @Override
     public String toString() {
-        return objects.values().stream().mapToLong(count -> count).sum() + " objects, " + threads + " threads, " + descriptors + " descriptors, " + rows + " rows";
+        return objects.values().stream().mapToLong(count -> count).sum() + " objects, " + threads + " threads, "
+                + descriptors + " descriptors, " + rows + " rows";
     }
 }

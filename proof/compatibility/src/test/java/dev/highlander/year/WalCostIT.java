@@ -26,8 +26,9 @@ class WalCostIT {
     private static final String EACH_MINUTE = "every: 1m, keep-output: false, shell: 'echo begun'";
 
     /** The first lines fill the kept output, as a day of printing does. */
-    private static final String PRINTING = "restart: always, shell: 'line() { echo $(date -Ins) sent $(cat /proc/sys/kernel/random/uuid); };"
-            + " for i in $(seq 1500); do line; done; echo begun; while sleep 3; do line; done'";
+    private static final String PRINTING =
+            "restart: always, shell: 'line() { echo $(date -Ins) sent $(cat /proc/sys/kernel/random/uuid); };"
+                    + " for i in $(seq 1500); do line; done; echo begun; while sleep 3; do line; done'";
 
     private final List<Setup> setups = new ArrayList<>();
     private final List<Process> agents = new ArrayList<>();
@@ -47,7 +48,8 @@ class WalCostIT {
             start("advisory locks, a line every 3 s", false, PRINTING);
             start("SQL tables, a quiet daemon", true, QUIET);
             for (Setup each : setups) {
-                await().atMost(WINDOW).untilAsserted(() -> assertThat(each.log).content().contains("begun"));
+                await().atMost(WINDOW)
+                        .untilAsserted(() -> assertThat(each.log).content().contains("begun"));
             }
             measure();
         } finally {
@@ -58,10 +60,16 @@ class WalCostIT {
     }
 
     private void start(String name, boolean inTables, String job) throws Exception {
-        PostgresServer server = PostgresServer.builder().major(18).setting("full_page_writes", "on").setting("wal_level", "replica").start();
+        PostgresServer server = PostgresServer.builder()
+                .major(18)
+                .setting("full_page_writes", "on")
+                .setting("wal_level", "replica")
+                .start();
         Path log = folder.resolve(setups.size() + ".log");
         setups.add(new Setup(name, server, log));
-        Path file = Files.writeString(folder.resolve(setups.size() + ".yaml"), "jobs:\n  work: {user: " + System.getProperty("user.name") + ", " + job + "}\n");
+        Path file = Files.writeString(
+                folder.resolve(setups.size() + ".yaml"),
+                "jobs:\n  work: {user: " + System.getProperty("user.name") + ", " + job + "}\n");
         for (String node : List.of("a", "b")) {
             String locks = inTables ? "tables:" + server.url() : server.libpqUrl("postgres");
             agents.add(Version.present()
@@ -77,7 +85,9 @@ class WalCostIT {
         for (Setup each : setups) {
             first.add(checkpoint(each.server));
         }
-        await().during(WINDOW).atMost(WINDOW.multipliedBy(2)).until(() -> agents.stream().allMatch(Process::isAlive));
+        await().during(WINDOW)
+                .atMost(WINDOW.multipliedBy(2))
+                .until(() -> agents.stream().allMatch(Process::isAlive));
         long windows = Duration.ofDays(1).dividedBy(WINDOW);
         for (int i = 0; i < setups.size(); i++) {
             Position last = checkpoint(setups.get(i).server);
@@ -93,7 +103,9 @@ class WalCostIT {
     private static Position checkpoint(PostgresServer server) throws SQLException {
         try (Connection admin = server.connect("postgres")) {
             admin.createStatement().execute("checkpoint");
-            ResultSet row = admin.createStatement().executeQuery("select pg_current_wal_insert_lsn() - '0/0', txid_snapshot_xmax(txid_current_snapshot())");
+            ResultSet row = admin.createStatement()
+                    .executeQuery(
+                            "select pg_current_wal_insert_lsn() - '0/0', txid_snapshot_xmax(txid_current_snapshot())");
             assertThat(row.next()).isTrue();
             return new Position(row.getLong(1), row.getLong(2));
         }

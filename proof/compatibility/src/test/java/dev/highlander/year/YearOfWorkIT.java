@@ -34,8 +34,9 @@ class YearOfWorkIT {
     private static final int BORROWS_IN_A_RUN = 20;
     private static final int ROUNDS_BETWEEN_RECONNECTS = 5;
 
-    private static final String ROWS = "select sum((xpath('//c/text()', query_to_xml('select count(*) c from ' || relid::regclass,"
-            + " false, true, '')))[1]::text::int) from pg_stat_user_tables";
+    private static final String ROWS =
+            "select sum((xpath('//c/text()', query_to_xml('select count(*) c from ' || relid::regclass,"
+                    + " false, true, '')))[1]::text::int) from pg_stat_user_tables";
 
     private final PostgresServer server = PostgresServer.shared(18);
 
@@ -47,7 +48,8 @@ class YearOfWorkIT {
                 advisory.round(number);
                 tables.round(number);
             };
-            Census.assertNothingGrows("work", ROUNDS, both, () -> advisory.ask(ROWS) + tables.ask(ROWS), Duration.ofMinutes(2));
+            Census.assertNothingGrows(
+                    "work", ROUNDS, both, () -> advisory.ask(ROWS) + tables.ask(ROWS), Duration.ofMinutes(2));
             System.out.println("runs: " + advisory.runs + " on advisory locks, " + tables.runs + " on tables");
         }
     }
@@ -69,8 +71,16 @@ class YearOfWorkIT {
 
         private Member join(String name) {
             Locks locks = inTables
-                    ? JdbcLocks.builder().url(url).node(Node.named(name)).listen("auto").connect()
-                    : PostgresLocks.builder().url(url).node(Node.named(name)).ledger().connect();
+                    ? JdbcLocks.builder()
+                            .url(url)
+                            .node(Node.named(name))
+                            .listen("auto")
+                            .connect()
+                    : PostgresLocks.builder()
+                            .url(url)
+                            .node(Node.named(name))
+                            .ledger()
+                            .connect();
             Highlander node = Highlander.with(locks).whenStuck(WhenStuck.REPORT);
             JobSpec job = JobSpec.of("job", Schedule.fixedDelay(Duration.ofMillis(100)), run -> {
                 for (int i = 0; i < BORROWS_IN_A_RUN; i++) {
@@ -86,12 +96,16 @@ class YearOfWorkIT {
 
         void round(int number) throws SQLException {
             int runsBefore = runs.get();
-            eventually(() -> staying.stream().anyMatch(member -> member.loop.term().isPresent()));
+            eventually(
+                    () -> staying.stream().anyMatch(member -> member.loop.term().isPresent()));
             try (Member pod = join("pod-" + number)) {
                 eventually(() -> pod.locks.condition().isReached());
             }
             int termsBefore = terms.get();
-            staying.stream().filter(member -> member.loop.term().isPresent()).limit(1).forEach(member -> member.loop.stepDown(Duration.ZERO));
+            staying.stream()
+                    .filter(member -> member.loop.term().isPresent())
+                    .limit(1)
+                    .forEach(member -> member.loop.stepDown(Duration.ZERO));
             eventually(() -> terms.get() > termsBefore && runs.get() > runsBefore);
             if (number % ROUNDS_BETWEEN_RECONNECTS == 0) {
                 assertThat(ask("select count(pg_terminate_backend(pid)) from pg_stat_activity"
@@ -128,6 +142,9 @@ class YearOfWorkIT {
     }
 
     private static void eventually(Callable<Boolean> condition) {
-        await().pollInSameThread().pollInterval(Duration.ofMillis(5)).atMost(Duration.ofMinutes(2)).until(condition);
+        await().pollInSameThread()
+                .pollInterval(Duration.ofMillis(5))
+                .atMost(Duration.ofMinutes(2))
+                .until(condition);
     }
 }

@@ -96,7 +96,11 @@ class DatabaseCostTest {
     @Test
     @Order(4)
     void with_a_socket_timeout() throws Exception {
-        compare("socket timeout", server.port(), TIME, "spring.datasource.hikari.data-source-properties.socketTimeout=60");
+        compare(
+                "socket timeout",
+                server.port(),
+                TIME,
+                "spring.datasource.hikari.data-source-properties.socketTimeout=60");
     }
 
     /** Here the plain side uses the pool itself, and the other side the bean that Highlander has proxied. */

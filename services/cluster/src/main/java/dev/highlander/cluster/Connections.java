@@ -1,5 +1,6 @@
 package dev.highlander.cluster;
 
+import dev.highlander.cluster.internal.jgroups.ForgetfulBundler;
 import dev.highlander.cluster.internal.protocol.Problems;
 import java.io.DataInput;
 import java.io.EOFException;

@@ -1,5 +1,6 @@
 package dev.highlander.cluster;
 
+import dev.highlander.cluster.internal.jgroups.ListDiscovery;
 import dev.highlander.lock.Condition.Problem;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -3,6 +3,7 @@ package dev.highlander.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.highlander.cluster.internal.jgroups.ListDiscovery;
 import java.lang.ref.WeakReference;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -62,7 +63,8 @@ class FormerMembersTest {
         for (JChannel node : both) {
             TCPPING search = node.getProtocolStack().findProtocol(TCPPING.class);
             for (int pod = 1; pod < ListDiscovery.MAX_FORMER + 5; pod++) {
-                search.discoveryRequestReceived(Util.createRandomAddress(), "pod", new IpAddress("127.2.0." + pod, ports.get(0)));
+                search.discoveryRequestReceived(
+                        Util.createRandomAddress(), "pod", new IpAddress("127.2.0." + pod, ports.get(0)));
             }
             await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(search.getDynamicHostList().split(",", -1))
@@ -81,12 +83,18 @@ class FormerMembersTest {
 
     private JChannel join(int index) throws Exception {
         List<InetSocketAddress> peers = List.of(new InetSocketAddress(HERE, ports.get(0)));
-        JChannel channel = Stack.channel("node-" + index, Stack.tcp(HERE, ports.get(index), 0, Stack.list(peers)), null, Loopback.FAST, problem -> {});
+        JChannel channel = Stack.channel(
+                "node-" + index,
+                Stack.tcp(HERE, ports.get(index), 0, Stack.list(peers)),
+                null,
+                Loopback.FAST,
+                problem -> {});
         channels.add(channel);
         return channel.connect(cluster);
     }
 
     private static void awaitMembers(List<JChannel> nodes, int count) {
-        await().atMost(TIMEOUT).until(() -> nodes.stream().allMatch(node -> node.getView().size() == count));
+        await().atMost(TIMEOUT)
+                .until(() -> nodes.stream().allMatch(node -> node.getView().size() == count));
     }
 }

@@ -102,7 +102,8 @@ public final class RotatedLoginTest {
     @ValueSource(booleans = {false, true})
     void the_session_stays_until_the_new_login_works(boolean canLogIn) throws Exception {
         start(builder -> builder, Key.of("loop"));
-        database.execute(canLogIn ? "revoke " + database.role + " from " + second : "alter role " + second + " nologin");
+        database.execute(
+                canLogIn ? "revoke " + database.role + " from " + second : "alter role " + second + " nologin");
         int asked = pool.questions.get();
 
         rotate(false);
@@ -145,9 +146,13 @@ public final class RotatedLoginTest {
 
     private void start(UnaryOperator<PostgresLocks.Builder> settings, Key ofLoop) throws Exception {
         Nodes nodes = database.nodes;
-        PostgresLocks locks = nodes.open(settings.apply(PostgresLocks.builder().dataSource(pool).namespace(nodes.namespace).lease(Nodes.LEASE)));
+        PostgresLocks locks = nodes.open(settings.apply(PostgresLocks.builder()
+                .dataSource(pool)
+                .namespace(nodes.namespace)
+                .lease(Nodes.LEASE)));
         Highlander node = Highlander.with(locks).whenStuck(WhenStuck.REPORT);
-        job = node.start(node.jobs("job", JobSpec.of("job", Schedule.fixedDelay(Duration.ofMillis(500)), run -> runs.incrementAndGet())));
+        job = node.start(node.jobs(
+                "job", JobSpec.of("job", Schedule.fixedDelay(Duration.ofMillis(500)), run -> runs.incrementAndGet())));
         loop = nodes.start(locks, ofLoop);
         termOfLoop = nodes.awaitStart().term();
         awaitRuns();

@@ -86,7 +86,8 @@ public final class JobConnection implements AutoCloseable {
      * @param sessions changes with each session of the node's locks. This connection follows, because that may be on a new primary
      * @param denied gets the user of this connection if that lacks a right, or no longer exists
      */
-    public JobConnection(Connector connector, String name, Lease lease, LongSupplier sessions, Consumer<String> denied) {
+    public JobConnection(
+            Connector connector, String name, Lease lease, LongSupplier sessions, Consumer<String> denied) {
         this(connector, name, lease, sessions, denied, false);
     }
 
@@ -95,7 +96,13 @@ public final class JobConnection implements AutoCloseable {
         this(connector, name, lease, () -> 0, user -> {}, true);
     }
 
-    private JobConnection(Connector connector, String name, Lease lease, LongSupplier sessions, Consumer<String> denied, boolean isVisitor) {
+    private JobConnection(
+            Connector connector,
+            String name,
+            Lease lease,
+            LongSupplier sessions,
+            Consumer<String> denied,
+            boolean isVisitor) {
         this.isVisitor = isVisitor;
         this.connector = connector.forVisitor(name);
         this.limits = lease.nanos() > Lease.DEFAULT.nanos() ? lease : Lease.DEFAULT;

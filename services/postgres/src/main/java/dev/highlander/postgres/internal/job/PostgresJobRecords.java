@@ -85,7 +85,11 @@ public final class PostgresJobRecords
             boolean isAskedFor,
             String howToAsk) {
         this.connection = new JobConnection(
-                connector, NAME + " " + settings.node().name(), settings.lease(), session::generation, session.rotation::denied);
+                connector,
+                NAME + " " + settings.node().name(),
+                settings.lease(),
+                session::generation,
+                session.rotation::denied);
         User user = settings.keepsLedger() ? User.NODE_WITH_LEDGER : User.NODE;
         this.jobs = new TableFinder(
                 SideTables.JOBS,

@@ -5,7 +5,6 @@ import dev.highlander.internal.shared.PostgresSessionQuery;
 import dev.highlander.internal.shared.ReservationShelf;
 import dev.highlander.internal.shared.SessionQuestion;
 import dev.highlander.internal.shared.SilentTransaction;
-import dev.highlander.jdbc.internal.connection.BackendPid;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.Key;
@@ -29,6 +28,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.postgresql.PGConnection;
 
 /**
  * The reservations of a node. They use the connection of its locks, so a node with singletons alone needs no other. Only a node that
@@ -192,7 +192,10 @@ public final class PostgresReservations implements ReservationShelf {
                 return SessionQuestion.Answer.GONE;
             }
             try {
-                return SessionQuestion.Answer.valueOf(Query.texts(on, question.postgresQuery(BackendPid.of(on)))
+                return SessionQuestion.Answer.valueOf(Query.texts(
+                                on,
+                                question.postgresQuery(
+                                        on.unwrap(PGConnection.class).getBackendPID()))
                         .get(0));
             } catch (SQLException e) {
                 if (Problems.isOfConnection(e)) {

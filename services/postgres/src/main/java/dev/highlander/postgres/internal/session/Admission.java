@@ -5,6 +5,7 @@ import dev.highlander.postgres.internal.protocol.Intervals;
 import dev.highlander.postgres.internal.protocol.ProtocolProblems;
 import dev.highlander.postgres.internal.session.LedgerAdmission.LedgerAccess;
 import dev.highlander.postgres.internal.session.LockRequests.Places;
+import dev.highlander.postgres.internal.text.DatabaseEncoding;
 import dev.highlander.postgres.internal.url.ServerSettings;
 import java.sql.Connection;
 import java.sql.ResultSet;

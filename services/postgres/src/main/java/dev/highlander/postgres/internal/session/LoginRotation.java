@@ -125,11 +125,13 @@ public final class LoginRotation {
         } else if (isNeeded.getAsBoolean()) {
             present.isTaken.complete(false);
             keepsSession = true;
-            warnOnce(what + ". The session of the locks keeps the old role, because a new one would stop a key with stop-on-outage"
+            warnOnce(what
+                    + ". The session of the locks keeps the old role, because a new one would stop a key with stop-on-outage"
                     + " or a number. Other keys may not start here meanwhile, so restart this node soon.");
         } else if (present.isTaken.complete(true)) {
             accepted = present.link;
-            throw new RefusedException(new Problem("SESSION_ENDED", what + ".", "This node connects again with that role, and takes its keys back."));
+            throw new RefusedException(new Problem(
+                    "SESSION_ENDED", what + ".", "This node connects again with that role, and takes its keys back."));
         }
     }
 
@@ -161,7 +163,8 @@ public final class LoginRotation {
                 tryLogin(named);
             }
         } catch (Exception e) {
-            warnOnce("The role " + denied + " lacks rights, but this node keeps it, because the data source's present login does"
+            warnOnce("The role " + denied
+                    + " lacks rights, but this node keeps it, because the data source's present login does"
                     + " not work either: " + Problems.behind(e, connector.where()));
         } finally {
             isTrying.set(false);
@@ -181,7 +184,8 @@ public final class LoginRotation {
             provenLogins.incrementAndGet();
             offer = new Offer(user, link, isTaken);
             wakeSession.run();
-            isTaken.completeOnTimeout(false, OFFER_MILLIS, TimeUnit.MILLISECONDS).join();
+            isTaken.completeOnTimeout(false, OFFER_MILLIS, TimeUnit.MILLISECONDS)
+                    .join();
         } finally {
             offer = null;
             if (!isTaken.getNow(false)) {

@@ -518,13 +518,15 @@ public final class PostgresSession implements Runnable {
     private void runSession() throws Exception {
         long timeoutMillis = logIns.limitMillis();
         Connector.Link rotated = rotation.takeAcceptedLink();
-        Connector.Link link = rotated != null ? rotated : logIns.urgently(() -> {
-            doInbox();
-            if (hasReservedRun && !runner.takesBack()) {
-                refuseQuestions(notConnected()); // these attempts may go on for minutes
-            }
-            return isUrgent();
-        });
+        Connector.Link link = rotated != null
+                ? rotated
+                : logIns.urgently(() -> {
+                    doInbox();
+                    if (hasReservedRun && !runner.takesBack()) {
+                        refuseQuestions(notConnected()); // these attempts may go on for minutes
+                    }
+                    return isUrgent();
+                });
         PoolerCheck poolerCheck = new PoolerCheck(
                 link.connection(), connector, timeoutMillis, room, runner.takesBack() && !distrustsPooler);
         try {

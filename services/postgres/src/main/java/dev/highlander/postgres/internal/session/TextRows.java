@@ -1,6 +1,7 @@
 package dev.highlander.postgres.internal.session;
 
 import dev.highlander.internal.crypto.Sha256;
+import dev.highlander.postgres.internal.text.TextDelta;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collection;

@@ -4,6 +4,7 @@ import dev.highlander.jdbc.internal.connection.PoolSettings;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Lease;
 import dev.highlander.postgres.WakeableSocketFactory;
+import dev.highlander.postgres.internal.text.DatabaseEncoding;
 import dev.highlander.postgres.internal.url.ClientCertificate;
 import dev.highlander.postgres.internal.url.DataSourceSettings;
 import dev.highlander.postgres.internal.url.DriverSettings;

@@ -1,4 +1,4 @@
-package dev.highlander.cluster;
+package dev.highlander.cluster.internal.jgroups;
 
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -14,11 +14,11 @@ import org.jgroups.util.Responses;
  * Searches at the listed addresses, at those of all members, and at those of the nodes that have left last. JGroups would go on asking
  * 2 000 former members, and each silent one occupies a thread.
  */
-final class ListDiscovery extends TCPPING {
+public final class ListDiscovery extends TCPPING {
     /** A node that seems to have left may be on the other side of a split, which has to heal even while no listed node runs. */
-    static final int MAX_FORMER = 32;
+    public static final int MAX_FORMER = 32;
 
-    ListDiscovery(List<InetSocketAddress> peers) {
+    public ListDiscovery(List<InetSocketAddress> peers) {
         id = ClassConfigurator.getProtocolId(TCPPING.class); // each message has it, so older nodes need the same
         setPortRange(0);
         setInitialHosts(peers);

@@ -1,4 +1,4 @@
-package dev.highlander.postgres.internal.session;
+package dev.highlander.postgres.internal.text;
 
 import static java.util.stream.Collectors.joining;
 
@@ -11,14 +11,14 @@ import java.util.List;
  * <p>A text consists of parts between semicolons. A delta is a format string whose arguments are the parts of the earlier text: after
  * {@code a;b;c}, the delta of {@code new;a;b} is {@code new;%1$s;%2$s}. Java and Postgres share that syntax. No delta is ever stored.
  */
-final class TextDelta {
+public final class TextDelta {
 
     /** The hexadecimal digits by which a reader names a part. A write compares the full hash of the whole text instead. */
     private static final int DIGITS = 12;
 
     private TextDelta() {}
 
-    static String between(String earlier, String text) {
+    public static String between(String earlier, String text) {
         List<String> known = parts(earlier);
         return parts(text).stream()
                 .map(part -> known.contains(part) ? "%" + (known.indexOf(part) + 1) + "$s" : part.replace("%", "%%"))
@@ -26,29 +26,29 @@ final class TextDelta {
     }
 
     /** Like {@link #between}, in SQL. The server has only the {@link #hashes} of the earlier text. */
-    static String betweenSql(String hashes, String text) {
+    public static String betweenSql(String hashes, String text) {
         return "(select coalesce(string_agg(coalesce('%' || pg_catalog.array_position(" + partsSql(hashes) + ", left("
                 + sha256Sql("part") + ", " + DIGITS
                 + "))::text || '$s', replace(part, '%', '%%')), ';' order by place), '')"
                 + " from pg_catalog.unnest(" + partsSql(text) + ") with ordinality as parts (part, place))";
     }
 
-    static String apply(String delta, String earlier) {
+    public static String apply(String delta, String earlier) {
         return delta.formatted(parts(earlier).toArray());
     }
 
-    static String applySql(String delta, String earlier) {
+    public static String applySql(String delta, String earlier) {
         return "pg_catalog.format(" + delta + ", variadic " + partsSql(earlier) + ")";
     }
 
-    static String hashes(String text) {
+    public static String hashes(String text) {
         return parts(text).stream()
                 .map(part -> Sha256.of(part).substring(0, DIGITS))
                 .collect(joining(";"));
     }
 
     /** Equals {@link Sha256#of(String)}, whatever the encoding of the database. */
-    static String sha256Sql(String text) {
+    public static String sha256Sql(String text) {
         return "encode(sha256(convert_to(" + text + "::text, 'UTF8')), 'hex')";
     }
 

@@ -1,4 +1,4 @@
-package dev.highlander.postgres.internal.session;
+package dev.highlander.postgres.internal.text;
 
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,4 +1,4 @@
-package dev.highlander.cluster;
+package dev.highlander.cluster.internal.jgroups;
 
 import org.jgroups.protocols.TCP;
 import org.jgroups.protocols.TP;
@@ -6,9 +6,9 @@ import org.jgroups.protocols.TransferQueueBundler;
 
 /**
  * Bundles messages, and keeps nothing for a destination once they are sent. The default of JGroups keeps 70 kB for each address that it
- * has ever used. One queue is enough, because {@link Connections} never blocks its thread.
+ * has ever used. One queue is enough, because {@code Connections} never blocks its thread.
  */
-final class ForgetfulBundler extends TransferQueueBundler {
+public final class ForgetfulBundler extends TransferQueueBundler {
     private volatile boolean isSending;
 
     /** The superclass assumes that only its own thread writes to a connection. */
