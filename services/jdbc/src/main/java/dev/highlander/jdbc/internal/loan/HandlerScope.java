@@ -58,12 +58,6 @@ public final class HandlerScope extends Scope {
         return scope;
     }
 
-    /** Refuses the current thread all connections after {@code nanos}, for the rest of its life. */
-    public static void limit(Term term, long nanos) {
-        long end = System.nanoTime() + nanos;
-        bind(term, () -> System.nanoTime() - end >= 0);
-    }
-
     public void close() {
         loans.forEach(Loan::end);
         OF_THREAD.remove();

@@ -166,10 +166,10 @@ public final class HandlerCutOff {
         };
     }
 
-    /** Refuses the current thread all connections after {@code nanos}, for the rest of its life. */
-    public void limitConnections(long nanos) {
+    /** Refuses the current thread all connections once {@code isOver}, for the rest of its life. */
+    public void limitConnections(BooleanSupplier isOver) {
         if (HAS_JDBC) {
-            HandlerScope.limit(Objects.requireNonNull(term), nanos);
+            HandlerScope.bind(Objects.requireNonNull(term), isOver::getAsBoolean);
         }
     }
 

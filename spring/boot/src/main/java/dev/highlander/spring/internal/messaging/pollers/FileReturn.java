@@ -32,7 +32,7 @@ final class FileReturn {
         this.connections = connections;
         boolean mayRollBack = TransactionSynchronizationManager.isActualTransactionActive();
         this.attempt = mark.mayBlock()
-                ? onOwnThread(mayRollBack ? removalWithin(isOverdue ? 0 : BORROW_NANOS) : mark.removal())
+                ? onOwnThread(mayRollBack ? removalWhile(() -> !isOverdue) : mark.removal())
                 : CompletableFuture.runAsync(mark.removal(), Runnable::run);
     }
 
@@ -59,7 +59,7 @@ final class FileReturn {
         while (await(attempt::isDone, mayWait) && attempt.isCompletedExceptionally()) {
             long failedAt = System.nanoTime();
             if (await(() -> System.nanoTime() - failedAt >= PAUSE_NANOS, mayWait)) {
-                attempt = onOwnThread(removalWithin(BORROW_NANOS));
+                attempt = onOwnThread(removalWhile(mayWait));
             }
         }
     }
@@ -70,9 +70,10 @@ final class FileReturn {
         return mayWait.getAsBoolean();
     }
 
-    private Runnable removalWithin(long borrowNanos) {
+    private Runnable removalWhile(BooleanSupplier mayBorrow) {
         return () -> {
-            connections.limitConnections(borrowNanos);
+            long end = System.nanoTime() + BORROW_NANOS;
+            connections.limitConnections(() -> System.nanoTime() - end >= 0 || !mayBorrow.getAsBoolean());
             mark.removal().run();
         };
     }
