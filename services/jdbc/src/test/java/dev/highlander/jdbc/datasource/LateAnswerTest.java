@@ -33,6 +33,7 @@ class LateAnswerTest {
     private final HikariDataSource pool = new HikariDataSource();
     private final CompletableFuture<Answer> afterTheTest = new CompletableFuture<>();
     private final CompletableFuture<String> outcome = new CompletableFuture<>();
+    private String url = server.url(wire.port());
     private volatile OutlastingRun run;
     private volatile int pid;
 
@@ -94,6 +95,19 @@ class LateAnswerTest {
         awaitEndOfSession();
     }
 
+    @Test
+    void no_session_is_named_if_the_url_may_lead_to_a_standby() throws Exception {
+        url = url.replaceFirst("//([^/]*)", "//$1,$1") + "&targetServerType=preferSecondary";
+        CompletableFuture<Integer> named = new CompletableFuture<>();
+
+        outcomeOfCommit(question -> {
+            named.complete(question.pid());
+            return Answer.GONE;
+        });
+
+        assertThat(named).isCompletedWithValue(SessionQuestion.NO_PID);
+    }
+
     private void awaitEndOfSession() {
         await().atMost(TIMEOUT).until(() -> askServer(new SessionQuestion(pid, Duration.ZERO, false)) == Answer.GONE);
     }
@@ -104,7 +118,7 @@ class LateAnswerTest {
 
     private String outcomeOf(Function<Connection, AutoCloseable> ending, Function<SessionQuestion, Answer> locks)
             throws Exception {
-        pool.setJdbcUrl(server.url(wire.port()));
+        pool.setJdbcUrl(url);
         pool.setMaximumPoolSize(1);
         run = new OutlastingRun(pool.getJdbcUrl(), locks);
         return run.execute(() -> {

@@ -168,7 +168,7 @@ final class Fence {
     private boolean isFencedBehind() {
         try {
             return handle.isWrapperFor(Fence.class);
-        } catch (SQLException | RuntimeException e) {
+        } catch (SQLException | RuntimeException | AbstractMethodError e) {
             return false;
         }
     }

@@ -292,16 +292,20 @@ final class TiedConnection {
         }
     }
 
-    /** A wrapper is not asked, because on this thread it may lead to another session. */
+    /** A wrapper may lead this thread to another session, and on a standby the number is not the primary's. So both give none. */
     int backendPid() {
-        return borrowed.isWrapped() && borrowed.driver() == null ? SessionQuestion.NO_PID : BackendPid.of(innermost());
+        String at = url();
+        boolean mayBeStandby = at.matches("[^?]*,.*") && !at.matches(".*[?&]targetServerType=(primary|master)\\b.*");
+        return mayBeStandby || (borrowed.isWrapped() && borrowed.driver() == null)
+                ? SessionQuestion.NO_PID
+                : BackendPid.of(innermost());
     }
 
-    /** Whether a cut has closed the driver's connection, so that nobody can use its session any more. False if that is unknown. */
+    /** Whether a cut or a timeout has closed the driver's connection, so that nobody can use its session any more. False if that is unknown. */
     boolean isAborted() {
         Connection driver = borrowed.driver();
         try {
-            return cut != null && driver != null && driver.isClosed();
+            return driver != null && driver.isClosed();
         } catch (SQLException | RuntimeException e) {
             return false;
         }
