@@ -33,6 +33,9 @@ public final class LoginRotation {
 
     private static final Duration PAUSE = Duration.ofSeconds(2);
 
+    /** Each login that fails adds a pause, up to this many. */
+    private static final int MAX_PAUSES = 15;
+
     /** For a provider that names another user each time. A lasting denial would otherwise renew the session without end. */
     private static final Duration LONG_PAUSE = Duration.ofMinutes(5);
 
@@ -46,6 +49,7 @@ public final class LoginRotation {
     private final Time time;
     private final Runnable wakeSession;
     private final AtomicBoolean isTrying = new AtomicBoolean();
+    private final AtomicLong failures = new AtomicLong();
     private final AtomicLong provenLogins = new AtomicLong();
 
     private volatile long nextTryAt;
@@ -163,6 +167,7 @@ public final class LoginRotation {
                 tryLogin(named);
             }
         } catch (Exception e) {
+            nextTryAt = time.nanos() + PAUSE.toNanos() * Math.min(failures.incrementAndGet(), MAX_PAUSES);
             warnOnce("The role " + denied
                     + " lacks rights, but this node keeps it, because the data source's present login does"
                     + " not work either: " + Problems.behind(e, connector.where()));
@@ -176,11 +181,12 @@ public final class LoginRotation {
         Connector.Link link = own.connect(LOG_IN_MILLIS);
         CompletableFuture<Boolean> isTaken = new CompletableFuture<>();
         try {
+            checkRights(link.connection(), own);
+            failures.set(0);
             String user = userOf(link.connection());
             if (!user.equals(named)) {
                 nextTryAt = time.nanos() + LONG_PAUSE.toNanos();
             }
-            checkRights(link.connection(), own);
             provenLogins.incrementAndGet();
             offer = new Offer(user, link, isTaken);
             wakeSession.run();
