@@ -31,7 +31,8 @@ record Census(Map<String, Long> objects, long threads, long descriptors, long ro
      */
     static void assertNothingGrows(String name, int rounds, Round round, Callable<Long> rows, Duration settle)
             throws Exception {
-        take(rows); // loads its own classes
+        Census first = take(rows);
+        System.out.println(name + ", at the start: " + first); // also loads the code that counts
         for (int i = 0; i < rounds; i++) {
             round.run(i);
         }
@@ -44,17 +45,31 @@ record Census(Map<String, Long> objects, long threads, long descriptors, long ro
         await().pollInSameThread()
                 .pollInterval(Duration.ofSeconds(5))
                 .atMost(settle)
-                .untilAsserted(() -> {
+                .until(() -> {
                     Census late = take(rows);
-                    Map<String, Long> growth = new TreeMap<>(late.objects);
-                    growth.replaceAll((type, count) -> count - early.objects.getOrDefault(type, 0L));
-                    growth.values().removeIf(more -> more < 9L * rounds / 2);
-                    assertThat(growth).as("further objects").isEmpty();
-                    assertThat(late.threads).as("threads").isLessThan(early.threads + FEW);
-                    assertThat(late.descriptors).as("descriptors").isLessThan(early.descriptors + FEW);
-                    assertThat(late.rows).as("rows").isLessThan(early.rows + FEW);
-                    System.out.println(name + ", at rest: " + late);
+                    Map<String, Long> growth = late.growthSince(early, 9L * rounds / 2);
+                    System.out.println(name + ", at rest: " + late + "; too many: " + growth);
+                    return growth.isEmpty();
                 });
+    }
+
+    /** Uses no assertion, because a failed one loads classes, whose strings the next census would count. */
+    private Map<String, Long> growthSince(Census early, long objectLimit) {
+        Map<String, Long> growth = new TreeMap<>(Map.of(
+                "threads",
+                threads - early.threads,
+                "descriptors",
+                descriptors - early.descriptors,
+                "rows",
+                rows - early.rows));
+        growth.values().removeIf(more -> more < FEW);
+        objects.forEach((type, count) -> {
+            long more = count - early.objects.getOrDefault(type, 0L);
+            if (more >= objectLimit) {
+                growth.put(type, more);
+            }
+        });
+        return growth;
     }
 
     /** Leaves out the thousands of classes with few objects, because a list of them would itself look like growth. */

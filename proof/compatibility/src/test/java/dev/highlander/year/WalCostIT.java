@@ -72,9 +72,9 @@ class WalCostIT {
                 "jobs:\n  work: {user: " + System.getProperty("user.name") + ", " + job + "}\n");
         for (String node : List.of("a", "b")) {
             String locks = inTables ? "tables:" + server.url() : server.libpqUrl("postgres");
-            agents.add(Version.present()
-                    .command(List.of("agent", "--node", node, "--locks", locks, file.toString()))
-                    .redirectErrorStream(true)
+            ProcessBuilder agent = Version.present().command(List.of("agent", "--node", node, file.toString()));
+            agent.environment().put("HIGHLANDER_LOCKS", locks);
+            agents.add(agent.redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
                     .start());
         }

@@ -27,10 +27,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Nodes on advisory locks and on SQL tables stay up. Each round has runs with borrows, a handover, and a pod that comes and goes. */
+/** Nodes on advisory locks and on SQL tables stay up. Each round has runs with borrows, handovers, and a pod that comes and goes. */
 @Tag("drills")
 class YearOfWorkIT {
-    private static final int ROUNDS = 40;
+    private static final int ROUNDS = 50;
+
+    /** Enough to fill the ledger, which keeps about 100 terms of a key, before the first census. */
+    private static final int HANDOVERS_IN_A_ROUND = 3;
+
     private static final int BORROWS_IN_A_RUN = 20;
     private static final int ROUNDS_BETWEEN_RECONNECTS = 5;
 
@@ -101,12 +105,17 @@ class YearOfWorkIT {
             try (Member pod = join("pod-" + number)) {
                 eventually(() -> pod.locks.condition().isReached());
             }
-            int termsBefore = terms.get();
-            staying.stream()
-                    .filter(member -> member.loop.term().isPresent())
-                    .limit(1)
-                    .forEach(member -> member.loop.stepDown(Duration.ZERO));
-            eventually(() -> terms.get() > termsBefore && runs.get() > runsBefore);
+            for (int i = 0; i < HANDOVERS_IN_A_ROUND; i++) {
+                int termsBefore = terms.get();
+                eventually(() ->
+                        staying.stream().anyMatch(member -> member.loop.term().isPresent()));
+                staying.stream()
+                        .filter(member -> member.loop.term().isPresent())
+                        .limit(1)
+                        .forEach(member -> member.loop.stepDown(Duration.ZERO));
+                eventually(() -> terms.get() > termsBefore);
+            }
+            eventually(() -> runs.get() > runsBefore);
             if (number % ROUNDS_BETWEEN_RECONNECTS == 0) {
                 assertThat(ask("select count(pg_terminate_backend(pid)) from pg_stat_activity"
                                 + " where datname = current_database() and application_name <> 'pool'"))
