@@ -12,7 +12,7 @@ import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import javax.management.ObjectName;
 
-/** What this JVM and its database keep: the live objects of each class, threads, descriptors and stored rows. */
+/** A count of what this JVM and its database keep: the live objects of each class, threads, descriptors and stored rows. */
 record Census(Map<String, Long> objects, long threads, long descriptors, long rows) {
     private static final Pattern CLASS = Pattern.compile("(?m)^ *\\d+: +(\\d+) +\\d+ +(\\S+)");
 

@@ -7,7 +7,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * What a fault has done to one work of one twin.
+ * The effects of a fault on one work of one twin.
  *
  * @param recoverySeconds from the end of the fault until the work went on, or in a shutdown from TERM until the JVM ended. Empty if it
  *     did not

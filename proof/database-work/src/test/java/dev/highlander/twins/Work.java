@@ -27,7 +27,7 @@ enum Work {
         LONG
     }
 
-    /** Where the work waits for the fault. Without a gate it waits in the application, and sends its next call into the fault. */
+    /** The place where the work waits for the fault. Without a gate it waits in the application, and sends its next call into the fault. */
     final @Nullable Gate gate;
 
     Work(@Nullable Gate gate) {

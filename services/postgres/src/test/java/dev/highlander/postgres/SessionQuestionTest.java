@@ -28,7 +28,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What both lock services on Postgres find out about the session of a waiting call. */
+/** Both lock services on Postgres can judge and end the session of a waiting call. */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("thorough")
 final class SessionQuestionTest {
