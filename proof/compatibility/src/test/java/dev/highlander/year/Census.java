@@ -19,6 +19,9 @@ record Census(Map<String, Long> objects, long threads, long descriptors, long ro
     /** Pools of threads and connections differ by a few from one moment to the next. */
     private static final int FEW = 20;
 
+    /** All censuses share the names of classes, or else a later one would count the strings of an earlier one. */
+    private static final Map<String, String> NAMES = new TreeMap<>();
+
     interface Round {
         void run(int number) throws Exception;
     }
@@ -84,7 +87,8 @@ record Census(Map<String, Long> objects, long threads, long descriptors, long ro
         CLASS.matcher(histogram.toString())
                 .results()
                 .filter(line -> Long.parseLong(line.group(1)) > 100)
-                .forEach(line -> objects.merge(line.group(2), Long.parseLong(line.group(1)), Long::sum));
+                .forEach(line -> objects.merge(
+                        NAMES.computeIfAbsent(line.group(2), name -> name), Long.parseLong(line.group(1)), Long::sum));
         assertThat(objects).containsKey(String.class.getName());
         return new Census(
                 objects,

@@ -83,6 +83,12 @@ class WalCostIT {
     private void measure() throws SQLException {
         List<Position> first = new ArrayList<>();
         for (Setup each : setups) {
+            try (Connection admin = each.server.connect("postgres")) {
+                admin.createStatement()
+                        .execute("vacuum analyze"); // the first vacuum of a new server's catalogs is no daily cost
+            }
+        }
+        for (Setup each : setups) {
             first.add(checkpoint(each.server));
         }
         await().during(WINDOW)

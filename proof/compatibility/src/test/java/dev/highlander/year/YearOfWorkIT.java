@@ -33,7 +33,7 @@ class YearOfWorkIT {
     private static final int ROUNDS = 50;
 
     /** Enough to fill the ledger, which keeps about 100 terms of a key, before the first census. */
-    private static final int HANDOVERS_IN_A_ROUND = 3;
+    private static final int FIRST_HANDOVERS = 100;
 
     private static final int BORROWS_IN_A_RUN = 20;
     private static final int ROUNDS_BETWEEN_RECONNECTS = 5;
@@ -48,6 +48,10 @@ class YearOfWorkIT {
     void nothing_grows() throws Exception {
         try (Deployment advisory = new Deployment(false);
                 Deployment tables = new Deployment(true)) {
+            for (int i = 0; i < FIRST_HANDOVERS; i++) {
+                advisory.handOver();
+                tables.handOver();
+            }
             Census.Round both = number -> {
                 advisory.round(number);
                 tables.round(number);
@@ -105,16 +109,7 @@ class YearOfWorkIT {
             try (Member pod = join("pod-" + number)) {
                 eventually(() -> pod.locks.condition().isReached());
             }
-            for (int i = 0; i < HANDOVERS_IN_A_ROUND; i++) {
-                int termsBefore = terms.get();
-                eventually(() ->
-                        staying.stream().anyMatch(member -> member.loop.term().isPresent()));
-                staying.stream()
-                        .filter(member -> member.loop.term().isPresent())
-                        .limit(1)
-                        .forEach(member -> member.loop.stepDown(Duration.ZERO));
-                eventually(() -> terms.get() > termsBefore);
-            }
+            handOver();
             eventually(() -> runs.get() > runsBefore);
             if (number % ROUNDS_BETWEEN_RECONNECTS == 0) {
                 assertThat(ask("select count(pg_terminate_backend(pid)) from pg_stat_activity"
@@ -123,6 +118,17 @@ class YearOfWorkIT {
                 int runsAtBreak = runs.get();
                 eventually(() -> runs.get() > runsAtBreak + 1);
             }
+        }
+
+        void handOver() {
+            eventually(
+                    () -> staying.stream().anyMatch(member -> member.loop.term().isPresent()));
+            int termsBefore = terms.get();
+            staying.stream()
+                    .filter(member -> member.loop.term().isPresent())
+                    .limit(1)
+                    .forEach(member -> member.loop.stepDown(Duration.ZERO));
+            eventually(() -> terms.get() > termsBefore);
         }
 
         long ask(String query) throws SQLException {
