@@ -2,6 +2,7 @@ package dev.highlander.internal.job;
 
 import dev.highlander.internal.job.record.FailedRuns;
 import dev.highlander.internal.job.record.JobRecord;
+import dev.highlander.internal.job.schedule.InstanceDelay;
 import dev.highlander.internal.log.LastingLog;
 import dev.highlander.internal.log.TypedLog;
 import dev.highlander.internal.request.Sentences;
@@ -67,7 +68,10 @@ public final class JobLog {
     }
 
     /** Other schedulers begin a rate or a delay anew at each start, so a longer wait needs an explanation. */
-    static void resumes(String job, Schedule schedule, JobRecord record, long now) {
+    static void resumes(String job, JobSpec spec, JobRecord record, long now) {
+        Schedule schedule = spec.schedule();
+        boolean isDelayed = spec.task() instanceof InstanceDelay.Marker
+                && !schedule.initialDelay().isZero();
         boolean carriesOn = (schedule.kind() == Schedule.Kind.RATE || schedule.kind() == Schedule.Kind.DELAY)
                 && !schedule.isAnewEachTerm();
         if (carriesOn
@@ -78,7 +82,8 @@ public final class JobLog {
                     Level.INFO,
                     job,
                     "runs next at " + Instant.ofEpochSecond(record.due() / 1000)
-                            + ", because its schedule continues from its last run.");
+                            + ", because " + (isDelayed ? "each instance waits for the initial delay, and " : "")
+                            + "its schedule continues from its last run.");
         }
     }
 

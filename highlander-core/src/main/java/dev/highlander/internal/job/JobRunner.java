@@ -199,8 +199,7 @@ final class JobRunner {
         boolean wasUnknown = machine.record().isEmpty();
         on(() -> machine.found(what, now()));
         if (wasUnknown) {
-            machine.record()
-                    .ifPresent(first -> JobLog.resumes(job.label(), job.spec().schedule(), first, now()));
+            machine.record().ifPresent(first -> JobLog.resumes(job.label(), job.spec(), first, now()));
         }
     }
 

@@ -188,6 +188,6 @@ record MongoProblems(MongoUrl url) {
     }
 
     private Problem problem(String code, String what, String remedy) {
-        return new Problem(code, url + " " + what + ".", remedy);
+        return new Problem(code, url + " " + what.replaceFirst("\\.?$", "."), remedy);
     }
 }

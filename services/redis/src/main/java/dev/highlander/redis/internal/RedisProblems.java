@@ -64,7 +64,7 @@ record RedisProblems(RedisUrl url) {
         }
         return outage(
                 "UNREACHABLE",
-                who + (isLate ? " did not answer in time." : " is unreachable: " + reason + "."),
+                who + (isLate ? " did not answer in time." : " is unreachable: " + reason).replaceFirst("\\.?$", "."),
                 TRIES_AGAIN + " Check the address, and whether the server expects TLS.",
                 failure);
     }
