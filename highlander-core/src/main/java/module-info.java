@@ -86,6 +86,7 @@ module dev.highlander.core {
             dev.highlander.micrometer,
             dev.highlander.spring;
     exports dev.highlander.internal.settings to
+            dev.highlander.jdbc,
             dev.highlander.spring;
     exports dev.highlander.internal.shared to
             dev.highlander.cluster,

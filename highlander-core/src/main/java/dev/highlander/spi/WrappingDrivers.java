@@ -1,5 +1,6 @@
 package dev.highlander.spi;
 
+import dev.highlander.internal.settings.WrapperSchemes;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -11,8 +12,7 @@ import java.util.regex.Pattern;
  */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a type can be hidden
 public final class WrappingDrivers {
-    private static final Pattern KNOWN =
-            Pattern.compile("(?i)^jdbc:(?:(?:p6spy|otel|aws-wrapper|log4jdbc|tracing):(?=[a-z]))+");
+    private static final Pattern KNOWN = Pattern.compile("(?i)^jdbc:(?:(?:" + WrapperSchemes.ALL + "):(?=[a-z]))+");
 
     private static final Pattern ANY =
             Pattern.compile("(?i)jdbc:([a-z][a-z0-9-]{0,30}):(?:postgresql|mysql|mariadb|sqlserver|oracle|h2):");

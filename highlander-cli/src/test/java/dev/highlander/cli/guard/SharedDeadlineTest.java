@@ -5,6 +5,7 @@ import static java.time.Duration.ofMinutes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.Term;
+import dev.highlander.internal.reservation.InternalTerm;
 import dev.highlander.internal.reservation.Reserver;
 import dev.highlander.lock.Subscription;
 import java.io.IOException;
@@ -50,7 +51,7 @@ class SharedDeadlineTest {
             shares.add(share);
             Term term = (Term) Proxy.newProxyInstance(
                     getClass().getClassLoader(),
-                    new Class<?>[] {Term.class, Reserver.Source.class},
+                    new Class<?>[] {Term.class, InternalTerm.class},
                     (self, method, arguments) -> method.getName().equals("reserver") ? this : left);
             share.deadline(term, ofMinutes(10)).sendToGuard();
         }

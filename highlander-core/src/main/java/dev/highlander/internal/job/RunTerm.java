@@ -1,6 +1,7 @@
 package dev.highlander.internal.job;
 
 import dev.highlander.Term;
+import dev.highlander.internal.reservation.InternalTerm;
 import dev.highlander.internal.reservation.Reserver;
 import dev.highlander.internal.supervisor.StopHooks;
 import dev.highlander.internal.supervisor.WorkKind;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * it. Three seconds later this view ends, so that a task which swallows its interrupt fails its checks of the term and loses its
  * guarded connections. Hooks that are left when the run ends pass to the term itself.
  */
-public final class RunTerm implements Term, Reserver.Source {
+public final class RunTerm implements Term, InternalTerm {
     private final Term term;
     private final String job;
     private final Time time;
@@ -144,7 +145,7 @@ public final class RunTerm implements Term, Reserver.Source {
 
     @Override
     public void abortsCall(CompletionStage<?> end) {
-        if (term instanceof Reserver.Source whole) {
+        if (term instanceof InternalTerm whole) {
             whole.abortsCall(end);
         }
     }

@@ -4,8 +4,6 @@ import dev.highlander.internal.shared.SessionQuestion;
 import dev.highlander.lock.Subscription;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -15,21 +13,8 @@ import java.util.function.Consumer;
 public interface Reserver {
     Reserver NONE = new Reserver() {};
 
-    /** The term of a singleton or of a run. */
-    interface Source {
-        Reserver reserver();
-
-        /** Returns a test of whether the current thread works for a loop that has been killed. Any thread may run that test. */
-        default BooleanSupplier killOfCurrentLoop() {
-            return () -> false;
-        }
-
-        /** Says that a thread of the child can't notice a kill before {@code end}, because it is in a call that Highlander is aborting. */
-        default void abortsCall(CompletionStage<?> end) {}
-    }
-
     static Reserver of(Object term) {
-        return term instanceof Source source ? source.reserver() : NONE;
+        return term instanceof InternalTerm internal ? internal.reserver() : NONE;
     }
 
     /**

@@ -12,7 +12,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
  * halt nor hastens a release, so each handler must still return by itself.
  */
 public final class CutOff {
-    private record Steps(Runnable fence, Runnable cut, Runnable keep) {}
+    private record Steps(Runnable blockAcks, Runnable cut, Runnable keep) {}
 
     private final Time time;
 
@@ -39,12 +39,12 @@ public final class CutOff {
     /**
      * Adds what happens, on a thread of its own.
      *
-     * @param fence keeps the handlers from acknowledging their messages
-     * @param cut makes the handlers fail. It follows the fence, because a handler may acknowledge even after a failure
-     * @param keep is like {@code fence}, but runs on a handler's thread and affects only that handler. It must ignore other threads
+     * @param blockAcks keeps the handlers from acknowledging their messages
+     * @param cut makes the handlers fail. It follows {@code blockAcks}, because a handler may acknowledge even after a failure
+     * @param keep is like {@code blockAcks}, but runs on a handler's thread and affects only that handler. It must ignore other threads
      */
-    public void addSteps(Runnable fence, Runnable cut, Runnable keep) {
-        steps.add(new Steps(fence, cut, keep));
+    public void addSteps(Runnable blockAcks, Runnable cut, Runnable keep) {
+        steps.add(new Steps(blockAcks, cut, keep));
     }
 
     /** If so, the outcome of a handler says nothing about its message, which must stay with its source. */
@@ -63,7 +63,7 @@ public final class CutOff {
         hasBegun = true;
         if (!steps.isEmpty()) {
             time.fork("highlander-cut-off", () -> {
-                steps.forEach(each -> each.fence.run());
+                steps.forEach(each -> each.blockAcks.run());
                 if (time.nanos() < haltAt) { // the process may have been frozen since the decision
                     steps.forEach(each -> each.cut.run());
                 }

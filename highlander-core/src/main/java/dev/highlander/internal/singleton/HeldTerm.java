@@ -5,6 +5,7 @@ import dev.highlander.internal.job.InterruptibleTerm;
 import dev.highlander.internal.job.RunTerm;
 import dev.highlander.internal.location.LocationMessage;
 import dev.highlander.internal.parallel.ParallelItems;
+import dev.highlander.internal.reservation.InternalTerm;
 import dev.highlander.internal.reservation.ReservedHold;
 import dev.highlander.internal.reservation.Reserver;
 import dev.highlander.internal.supervisor.TaskChild;
@@ -30,7 +31,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link Term} that a child sees. Its answers come from the hold that the lock service has granted. */
-public final class HeldTerm implements InterruptibleTerm, Reserver.Source {
+public final class HeldTerm implements InterruptibleTerm, InternalTerm {
     private static final int MANY_HOOKS = 1000;
 
     final CutOff cutOff;

@@ -1,6 +1,7 @@
 package dev.highlander.jdbc.datasource;
 
 import dev.highlander.Term;
+import dev.highlander.internal.reservation.InternalTerm;
 import dev.highlander.internal.reservation.Reserver;
 import dev.highlander.internal.shared.SessionQuestion;
 import dev.highlander.internal.shared.SessionQuestion.Answer;
@@ -37,7 +38,7 @@ final class OutlastingRun implements Reserver {
     private Term around(Term term) {
         return (Term) Proxy.newProxyInstance(
                 getClass().getClassLoader(),
-                new Class<?>[] {Term.class, Reserver.Source.class},
+                new Class<?>[] {Term.class, InternalTerm.class},
                 (self, method, arguments) -> switch (method.getName()) {
                     case "reserver" -> this;
                     case "isHeld" -> isHeld && term.isHeld();

@@ -23,17 +23,15 @@ import org.jspecify.annotations.Nullable;
  */
 public record PoolSettings(
         DataSource source, String url, @Nullable PoolSettings inner) {
-    static final String HIKARI = "com.zaxxer.hikari.HikariDataSource";
-    static final String TOMCAT = "org.apache.tomcat.jdbc.pool.DataSource";
+    public static final String HIKARI = "com.zaxxer.hikari.HikariDataSource";
+    public static final String TOMCAT = "org.apache.tomcat.jdbc.pool.DataSource";
+    public static final String DBCP = "org.apache.commons.dbcp2.BasicDataSource";
+    public static final String TOMCAT_DBCP = "org.apache.tomcat.dbcp.dbcp2.BasicDataSource";
+    public static final String C3P0 = "com.mchange.v2.c3p0.ComboPooledDataSource";
 
     /** A wrapper without getters is asked whether it wraps one of these. */
-    private static final List<String> POOLS = List.of(
-            HIKARI,
-            TOMCAT,
-            "org.apache.commons.dbcp2.BasicDataSource",
-            "org.apache.tomcat.dbcp.dbcp2.BasicDataSource",
-            "com.mchange.v2.c3p0.ComboPooledDataSource",
-            "io.agroal.api.AgroalDataSource");
+    private static final List<String> POOLS =
+            List.of(HIKARI, TOMCAT, DBCP, TOMCAT_DBCP, C3P0, "io.agroal.api.AgroalDataSource");
 
     private static final List<String> URLS = List.of("getJdbcUrl", "getUrl", "getURL");
     private static final List<String> USERS =

@@ -80,7 +80,7 @@ final class CallSession {
                 }
             }
         } catch (SQLException | RuntimeException e) {
-            Scope.LOG.log(Level.DEBUG, "The application's pool can't be asked about a session that waits.", e);
+            LoanLog.LOG.log(Level.DEBUG, "The application's pool can't be asked about a session that waits.", e);
             return Answer.FORBIDDEN;
         }
     }

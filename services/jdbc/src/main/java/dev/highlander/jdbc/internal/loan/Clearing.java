@@ -96,7 +96,7 @@ final class Clearing {
         if (marks.excludesSuccessor()) {
             for (Leftover each : left) {
                 if (each.pid == 0 || !end(postgres, marks.key(), each)) {
-                    Scope.LOG.log(Level.WARNING, marks.key() + ": other work may wait for " + describe(each, false));
+                    LoanLog.LOG.log(Level.WARNING, marks.key() + ": other work may wait for " + describe(each, false));
                 }
             }
         }
@@ -141,7 +141,7 @@ final class Clearing {
         try (PreparedStatement statement = prepare(postgres, END, leftover.pid, leftover.transaction);
                 ResultSet rows = statement.executeQuery()) {
             if (rows.next()) {
-                Scope.LOG.log(
+                LoanLog.LOG.log(
                         Level.WARNING,
                         key + ": ended the Postgres session " + leftover.pid
                                 + ", because an earlier term had left a transaction open in it."
@@ -164,7 +164,7 @@ final class Clearing {
 
     private Subscription report(Leftover leftover, boolean isPermitted) {
         String why = "the work waits for " + describe(leftover, isPermitted);
-        Scope.LOG.log(Level.WARNING, term.key() + ": " + why);
+        LoanLog.LOG.log(Level.WARNING, term.key() + ": " + why);
         return marks.reportBlocked(why);
     }
 

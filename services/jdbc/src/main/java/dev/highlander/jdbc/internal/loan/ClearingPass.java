@@ -24,7 +24,7 @@ public final class ClearingPass {
                 clear(postgres, terms);
             }
         } catch (SQLException | RuntimeException e) {
-            Scope.LOG.log(
+            LoanLog.LOG.log(
                     terms.stream().anyMatch(TermFence::excludesSuccessor) ? Level.WARNING : Level.DEBUG,
                     "Highlander could not look for transactions of earlier terms in " + Unfenced.nameOf(pool)
                             + ". They keep their rows until the work of their key takes a connection. The keys are "

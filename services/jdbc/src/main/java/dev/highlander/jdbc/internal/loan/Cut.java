@@ -179,7 +179,7 @@ final class Cut {
                         .join();
             } while (!calls.isEmpty() && !cancelled.isDone());
         } catch (SQLException | RuntimeException e) {
-            Scope.LOG.log(
+            LoanLog.LOG.log(
                     calls.isEmpty() ? Level.DEBUG : Level.WARNING,
                     "A statement of the singleton " + key + " can't be cancelled. The server may go on with it.",
                     e);
@@ -209,7 +209,7 @@ final class Cut {
                 abortNow();
             }
         } catch (SQLException | RuntimeException | AbstractMethodError e) {
-            Scope.LOG.log(Level.WARNING, "A connection of the singleton " + key + " can't be aborted.", e);
+            LoanLog.LOG.log(Level.WARNING, "A connection of the singleton " + key + " can't be aborted.", e);
         } finally {
             abortReturned.complete(true);
         }
@@ -260,7 +260,7 @@ final class Cut {
 
     private void reportAbort() {
         String over = key + " is over: aborting a database connection that its task still uses.";
-        Scope.LOG.log(
+        LoanLog.LOG.log(
                 reason == Reason.OVERDUE ? Level.DEBUG : Level.WARNING,
                 switch (reason) {
                     case OUTAGE ->
@@ -273,7 +273,7 @@ final class Cut {
 
     private void reportCalls() {
         for (Call call : calls.list()) {
-            Scope.LOG.log(
+            LoanLog.LOG.log(
                     Level.WARNING,
                     "Neither a cancel nor an abort has ended "
                             + call.target.getClass().getName() + "." + call.method

@@ -27,10 +27,10 @@ public enum KnownPool {
     /** Null for a subclass, which may choose a connection by the current thread. */
     public static @Nullable KnownPool of(Class<?> type) {
         return switch (type.getName()) {
-            case "com.zaxxer.hikari.HikariDataSource" -> HIKARI;
-            case "org.apache.tomcat.jdbc.pool.DataSource" -> TOMCAT;
-            case "org.apache.commons.dbcp2.BasicDataSource", "org.apache.tomcat.dbcp.dbcp2.BasicDataSource" -> DBCP;
-            case "com.mchange.v2.c3p0.ComboPooledDataSource" -> C3P0;
+            case PoolSettings.HIKARI -> HIKARI;
+            case PoolSettings.TOMCAT -> TOMCAT;
+            case PoolSettings.DBCP, PoolSettings.TOMCAT_DBCP -> DBCP;
+            case PoolSettings.C3P0 -> C3P0;
             case "org.postgresql.ds.PGSimpleDataSource" -> UNPOOLED;
             default -> null;
         };

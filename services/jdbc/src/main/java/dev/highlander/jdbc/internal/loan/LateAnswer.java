@@ -57,7 +57,7 @@ record LateAnswer(TiedConnection connection, Call call, CallSession session, Run
                 return Verdict.TOO_LATE;
             } else if (!isLogged) {
                 isLogged = true;
-                Scope.LOG.log(
+                LoanLog.LOG.log(
                         Level.INFO,
                         "The database is back, and a call under the key " + connection.loan.scope.keyName
                                 + " goes on waiting, because its answer can still come.");
@@ -103,7 +103,7 @@ record LateAnswer(TiedConnection connection, Call call, CallSession session, Run
             isGone.complete(answer == Answer.GONE);
         });
         if (!isGone.completeOnTimeout(false, END_MILLIS, MILLISECONDS).join()) {
-            Scope.LOG.log(
+            LoanLog.LOG.log(
                     Level.WARNING,
                     "A call under the key " + connection.loan.scope.keyName + " has had no answer since an outage, and"
                             + " Highlander can't end its session on the server, which may keep its rows locked."

@@ -4,6 +4,7 @@ import dev.highlander.Term;
 import dev.highlander.jdbc.internal.loan.DetachedCall.Work;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Optional;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -20,8 +21,14 @@ public record Lender(DataSource source, @Nullable KnownPool pool, boolean isSame
         if (isFenced) {
             Borrow.fenceThoseInProgress();
         }
-        Loan loan = Scope.openLoan(source);
+        Loan loan = openLoan();
         return loan == null ? request.run() : new Borrow(this, loan).take(request);
+    }
+
+    /** Opens a loan in the scope of the current thread. Null if that thread works for no singleton. */
+    private @Nullable Loan openLoan() {
+        Optional<Term> term = Term.current();
+        return term.isPresent() ? TaskScope.open(term.get(), source) : HandlerScope.open(source);
     }
 
     /** Ties a connection that a framework has taken. Its calls stay on their thread. */

@@ -1,6 +1,6 @@
 package dev.highlander.jdbc.internal.loan;
 
-import dev.highlander.internal.reservation.Reserver;
+import dev.highlander.internal.reservation.InternalTerm;
 import java.sql.SQLException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -27,7 +27,7 @@ final class Loan {
     Loan(Scope scope, @Nullable DataSource source) {
         this.scope = scope;
         this.source = source;
-        this.isLoopKilled = scope.term instanceof Reserver.Source term ? term.killOfCurrentLoop() : () -> false;
+        this.isLoopKilled = scope.term instanceof InternalTerm term ? term.killOfCurrentLoop() : () -> false;
     }
 
     /** Null if a framework has taken the connection itself. */

@@ -100,7 +100,7 @@ final class PoolProfile {
 
     void warnOnceOfCallsInPlace(DataSource pool, String key) {
         if (!hasWarned.getAndSet(true)) {
-            Scope.LOG.log(
+            LoanLog.LOG.log(
                     Level.WARNING,
                     "The singleton " + key + " uses the pool " + PoolSettings.typeOf(pool) + ", which calls "
                             + (hook != null ? hook : wrapper)

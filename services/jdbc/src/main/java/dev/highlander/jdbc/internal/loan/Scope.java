@@ -3,17 +3,12 @@ package dev.highlander.jdbc.internal.loan;
 import dev.highlander.Term;
 import dev.highlander.internal.singleton.TermFence;
 import java.sql.SQLException;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /** The connections that one loop, run or handler awaits or holds, and the rules by which it loses them. */
 abstract class Scope {
-    /** This logger keeps the name of earlier releases, because users have configured that name. */
-    static final System.Logger LOG = System.getLogger("dev.highlander.postgres");
-
     final Term term;
     final String keyName;
     final Set<Loan> loans = ConcurrentHashMap.newKeySet();
@@ -23,12 +18,6 @@ abstract class Scope {
         this.term = term;
         this.keyName = term.key().toString();
         this.fence = TermFence.of(term).orElse(null);
-    }
-
-    /** Opens a loan in the scope of the current thread. Null if that thread works for no singleton. */
-    static @Nullable Loan openLoan(DataSource source) {
-        Optional<Term> term = Term.current();
-        return term.isPresent() ? TaskScope.open(term.get(), source) : HandlerScope.open(source);
     }
 
     /** Whether the work gets no more connections. */

@@ -125,7 +125,7 @@ public final class TaskScope extends Scope {
             cutIfDue(loan);
             DataSource source = loan.source();
             if (refuses() && source != null && loan.waitsInPlace.getAndSet(false)) {
-                DetachedCall.THREADS.execute(() -> LOG.log(
+                DetachedCall.THREADS.execute(() -> LoanLog.LOG.log(
                         Level.WARNING,
                         "The key " + term.key() + " is lost during " + PoolSettings.typeOf(source)
                                 + ".getConnection(), which may ignore the interrupt. " + Cut.ADVICE));

@@ -1,6 +1,6 @@
 package dev.highlander.jdbc.internal.loan;
 
-import dev.highlander.internal.reservation.Reserver;
+import dev.highlander.internal.reservation.InternalTerm;
 import dev.highlander.internal.shared.SessionQuestion;
 import dev.highlander.internal.singleton.TermFence;
 import dev.highlander.jdbc.internal.connection.BackendPid;
@@ -284,7 +284,7 @@ final class TiedConnection {
                     ? known
                     : Objects.requireNonNullElse(asked.getMetaData().getURL(), "");
         } catch (SQLException | RuntimeException | AbstractMethodError e) {
-            Scope.LOG.log(
+            LoanLog.LOG.log(
                     Level.DEBUG,
                     "A connection does not report its URL, so Highlander can't abort it after an outage.",
                     e);
@@ -339,7 +339,7 @@ final class TiedConnection {
         }
         // The pool logs the abort on the child's thread, which can take longer than a woken child has to end.
         for (Call call : calls.list()) {
-            if (call.isInPlace && route.trustsAbort() && scope.term instanceof Reserver.Source term) {
+            if (call.isInPlace && route.trustsAbort() && scope.term instanceof InternalTerm term) {
                 term.abortsCall(call.ended);
             }
         }

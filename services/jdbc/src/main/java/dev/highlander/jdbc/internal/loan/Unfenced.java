@@ -32,7 +32,7 @@ final class Unfenced {
     /** {@code why} is a clause that can follow "because". */
     static void report(@Nullable DataSource source, String why) {
         if (NAMED.add(source == null ? Unfenced.class : source)) {
-            Scope.LOG.log(
+            LoanLog.LOG.log(
                     Level.WARNING,
                     "The transactions of " + (source == null ? "a tied connection" : nameOf(source))
                             + " are not fenced, because " + why
@@ -46,7 +46,7 @@ final class Unfenced {
 
     static void reportAutocommit(Key key) {
         if (IN_AUTOCOMMIT.add(key)) {
-            Scope.LOG.log(
+            LoanLog.LOG.log(
                     Level.WARNING,
                     key
                             + ": a write in autocommit mode is not fenced, so it can arrive after the next holder has started."

@@ -2,6 +2,7 @@ package dev.highlander.jdbc.internal.loan;
 
 import static dev.highlander.jdbc.internal.connection.Getters.LENIENT;
 
+import dev.highlander.internal.settings.WrapperSchemes;
 import dev.highlander.jdbc.internal.connection.Abort;
 import dev.highlander.jdbc.internal.connection.PoolSettings;
 import java.lang.reflect.Proxy;
@@ -21,11 +22,11 @@ final class Wrappers {
     private static final Pattern OBSERVER =
             Pattern.compile("(com\\.p6spy|net\\.sf\\.log4jdbc|io\\.opentelemetry)\\..*");
 
-    private static final Pattern OBSERVER_SCHEMES = Pattern.compile("^jdbc:((p6spy|log4jdbc|otel):)+");
+    private static final Pattern OBSERVER_SCHEMES = Pattern.compile("^jdbc:((" + WrapperSchemes.OBSERVERS + "):)+");
 
     /** These classes and URLs count as a database's own, untested driver. The AWS wrapper reconnects inside a call, despite an abort. */
-    private static final Pattern LIKE_A_DRIVER =
-            Pattern.compile("(software\\.amazon\\.jdbc|org\\.testcontainers)\\..*|jdbc:(aws-wrapper|tc):.*");
+    private static final Pattern LIKE_A_DRIVER = Pattern.compile(
+            "(software\\.amazon\\.jdbc|org\\.testcontainers)\\..*|jdbc:(" + WrapperSchemes.AWS + "|tc):.*");
 
     /** The data source of a driver has one of these getters. */
     private static final Set<String> ADDRESS_GETTERS = Set.of("getUrl", "getURL", "getJdbcUrl", "getDatabaseName");

@@ -69,17 +69,18 @@ public final class HandlerCutOff {
      * Prepares the cut-off for the term of the current thread, unless that term can't end in a halt.
      *
      * @param keepsInterrupt true if the owner interrupts its handlers too, so that no interrupt may be cleared
-     * @param fence keeps the handlers from acknowledging. None of them sees a failure before it has returned
-     * @param ownFence does the same for the handler of the current thread alone
+     * @param blockAcks keeps the handlers from acknowledging. None of them sees a failure before it has returned
+     * @param blockOwnAck does the same for the handler of the current thread alone
      */
-    public static HandlerCutOff prepare(boolean keepsInterrupt, Runnable fence, Runnable ownFence) {
+    public static HandlerCutOff prepare(boolean keepsInterrupt, Runnable blockAcks, Runnable blockOwnAck) {
         Optional<Term> term = Term.current();
         CutOff decision = term.flatMap(CutOff::of).orElse(null);
         if (decision == null) {
             return onlyWatch();
         }
         HandlerCutOff cutOff = watched(term.orElseThrow(), decision, keepsInterrupt);
-        decision.addSteps(fence, () -> cutOff.cut(term.orElseThrow()), () -> cutOff.keepCurrentMessage(ownFence));
+        decision.addSteps(
+                blockAcks, () -> cutOff.cut(term.orElseThrow()), () -> cutOff.keepCurrentMessage(blockOwnAck));
         return cutOff;
     }
 
@@ -109,10 +110,10 @@ public final class HandlerCutOff {
         return () -> all.stream().anyMatch(BooleanSupplier::getAsBoolean);
     }
 
-    private void keepCurrentMessage(Runnable ownFence) {
+    private void keepCurrentMessage(Runnable blockOwnAck) {
         if (protectsCurrentThread() && keeping.add(Thread.currentThread())) {
             hasKeptMessage = true;
-            ownFence.run();
+            blockOwnAck.run();
             LOG.log(
                     Level.WARNING,
                     "{0} has lost its key in the middle of a message. That message is not acknowledged, so the next holder can repeat it.",

@@ -46,9 +46,9 @@ public abstract class ListenerContainer extends Receiver {
     }
 
     /** Call this before the consumers start. Without a gate, a handler that is made to fail could lose its message. */
-    final void prepareCutOff(boolean hasGate, Runnable fence, Runnable ownFence) {
+    final void prepareCutOff(boolean hasGate, Runnable blockAcks, Runnable blockOwnAck) {
         cutOff = hasGate && abortsConnections
-                ? HandlerCutOff.prepare(false, fence, ownFence)
+                ? HandlerCutOff.prepare(false, blockAcks, blockOwnAck)
                 : HandlerCutOff.onlyWatch();
     }
 
