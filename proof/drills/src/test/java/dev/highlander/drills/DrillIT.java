@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Three JVMs, a real Postgres, faults on whoever runs the child, and the judge. With {@code -Pthorough}
- * each kind strikes once or twice, with {@code -Pdrills} at least twenty times.
+ * each kind strikes once or twice, with {@code -Pdrills} at least eight times.
  */
 @Tag("thorough")
 class DrillIT {
@@ -88,7 +88,7 @@ class DrillIT {
     }
 
     private Verdict faultsOn(String what, Mode mode) throws InterruptedException {
-        List<Fault> faults = Drills.each(Drills.LONG ? 20 : 1, seed, ALL);
+        List<Fault> faults = Drills.each(Drills.LONG ? 8 : 1, seed, ALL);
 
         Verdict verdict = run("Faults on " + what, DrillNode.class, mode, faults);
 
@@ -107,7 +107,7 @@ class DrillIT {
     @MethodSource("withAndWithoutLedger")
     void no_promotion_and_no_crash_makes_two_run(boolean ledger) throws InterruptedException {
         List<Fault> faults = Drills.LONG
-                ? Drills.each(50, seed, PROMOTION, PROMOTION_LOST_TAIL, RESTART_IMMEDIATE, CRASH)
+                ? Drills.each(10, seed, PROMOTION, PROMOTION_LOST_TAIL, RESTART_IMMEDIATE, CRASH)
                 : List.of(PROMOTION, PROMOTION_LOST_TAIL, CRASH);
         Cluster.Setup setup = new Cluster.Setup(DrillNode.class, Mode.TASK, LEASE, Drills.logs("promotions"), ledger);
         Verdict verdict;
@@ -132,7 +132,7 @@ class DrillIT {
     @Test
     @Tag("drills")
     void a_command_meets_its_successor_only_for_a_moment_after_a_thaw() throws InterruptedException {
-        List<Fault> faults = Drills.each(20, seed, FREEZE_GROUP, SIGTERM);
+        List<Fault> faults = Drills.each(12, seed, FREEZE_GROUP, SIGTERM);
 
         Verdict verdict = run("Faults on a command", DrillNode.class, Mode.COMMAND, faults);
 

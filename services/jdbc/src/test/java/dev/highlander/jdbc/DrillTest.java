@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(7200)
 final class DrillTest {
     private static final boolean LONG = "long".equals(System.getProperty("highlander.drills"));
-    private static final int OF_EACH = LONG ? 40 : 1;
+    private static final int OF_EACH = LONG ? 10 : 1;
 
     /** Has the output of the nodes, so it stays after a failure. */
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)

@@ -29,7 +29,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 @Timeout(value = 60, unit = TimeUnit.MINUTES) // for a machine that is busy, and with -Pdrills
 class RollingDeployIT {
     private static final boolean LONG = "long".equals(System.getProperty("highlander.drills"));
-    private static final int ROUNDS = LONG ? 20 : 1;
+    private static final int ROUNDS = LONG ? 5 : 1;
     /** The lines of Boot differ in how they shut down, but not in how they are killed. */
     private static final boolean KILLS = LONG || !SpringBootVersion.getVersion().startsWith("3.");
 

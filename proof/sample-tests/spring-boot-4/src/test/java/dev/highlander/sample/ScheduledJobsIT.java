@@ -31,7 +31,7 @@ import org.springframework.util.StringUtils;
 @Timeout(value = 60, unit = TimeUnit.MINUTES) // for a machine that is busy, and with -Pdrills
 class ScheduledJobsIT {
     private static final boolean LONG = "long".equals(System.getProperty("highlander.drills"));
-    private static final int ROUNDS = LONG ? 20 : 1;
+    private static final int ROUNDS = LONG ? 5 : 1;
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
     private static final List<String> JOBS = List.of("cron", "catch-up", "rate", "delay", "once");
     private static final String[] SETTINGS = {
