@@ -10,11 +10,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
+import javax.management.JMException;
 import javax.management.ObjectName;
 
 /** A count of what this JVM and its database keep: the live objects of each class, threads, descriptors and stored rows. */
 record Census(Map<String, Long> objects, long threads, long descriptors, long rows) {
     private static final Pattern CLASS = Pattern.compile("(?m)^ *\\d+: +(\\d+) +\\d+ +(\\S+)");
+    private static final Pattern INTERNED = Pattern.compile("Number of entries *: *(\\d+)");
 
     /** Pools of threads and connections differ by a few from one moment to the next. */
     private static final int FEW = 20;
@@ -77,24 +79,35 @@ record Census(Map<String, Long> objects, long threads, long descriptors, long ro
 
     /** Leaves out the thousands of classes with few objects, because a list of them would itself look like growth. */
     private static Census take(Callable<Long> rows) throws Exception {
-        Object histogram = ManagementFactory.getPlatformMBeanServer()
-                .invoke(
-                        new ObjectName("com.sun.management:type=DiagnosticCommand"),
-                        "gcClassHistogram",
-                        new Object[] {new String[0]},
-                        new String[] {String[].class.getName()});
         Map<String, Long> objects = new TreeMap<>();
-        CLASS.matcher(histogram.toString())
+        CLASS.matcher(diagnose("gcClassHistogram"))
                 .results()
                 .filter(line -> Long.parseLong(line.group(1)) > 100)
                 .forEach(line -> objects.merge(
                         NAMES.computeIfAbsent(line.group(2), name -> name), Long.parseLong(line.group(1)), Long::sum));
         assertThat(objects).containsKey(String.class.getName());
+        // The JVM makes the strings of constants when their code first runs, which may be late for a rare branch.
+        long constants = Long.parseLong(INTERNED.matcher(diagnose("vmStringtable"))
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group(1));
+        objects.merge(String.class.getName(), -constants, Long::sum);
+        objects.merge(byte[].class.getName(), -constants, Long::sum);
         return new Census(
                 objects,
                 ManagementFactory.getThreadMXBean().getThreadCount(),
                 ((UnixOperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean()).getOpenFileDescriptorCount(),
                 rows.call());
+    }
+
+    private static String diagnose(String command) throws JMException {
+        return (String) ManagementFactory.getPlatformMBeanServer()
+                .invoke(
+                        new ObjectName("com.sun.management:type=DiagnosticCommand"),
+                        command,
+                        new Object[] {new String[0]},
+                        new String[] {String[].class.getName()});
     }
 
     @Override
