@@ -22,6 +22,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("drills")
 class WalCostIT {
     private static final Duration WINDOW = Duration.ofMinutes(5);
+
+    /** Autovacuum's first visits to a new server write more WAL than an idle agent does in hours. */
+    private static final Duration WARM_UP = Duration.ofMinutes(3);
+
     private static final String QUIET = "restart: always, shell: 'echo begun; exec sleep 3600'";
     private static final String EACH_MINUTE = "every: 1m, keep-output: false, shell: 'echo begun'";
 
@@ -81,19 +85,12 @@ class WalCostIT {
     }
 
     private void measure() throws SQLException {
+        runFor(WARM_UP);
         List<Position> first = new ArrayList<>();
-        for (Setup each : setups) {
-            try (Connection admin = each.server.connect("postgres")) {
-                admin.createStatement()
-                        .execute("vacuum analyze"); // the first vacuum of a new server's catalogs is no daily cost
-            }
-        }
         for (Setup each : setups) {
             first.add(checkpoint(each.server));
         }
-        await().during(WINDOW)
-                .atMost(WINDOW.multipliedBy(2))
-                .until(() -> agents.stream().allMatch(Process::isAlive));
+        runFor(WINDOW);
         long windows = Duration.ofDays(1).dividedBy(WINDOW);
         for (int i = 0; i < setups.size(); i++) {
             Position last = checkpoint(setups.get(i).server);
@@ -104,6 +101,12 @@ class WalCostIT {
                     (last.walBytes - first.get(i).walBytes) * windows / 1e6,
                     (last.transactionId - first.get(i).transactionId) * windows);
         }
+    }
+
+    private void runFor(Duration time) {
+        await().during(time)
+                .atMost(time.multipliedBy(2))
+                .until(() -> agents.stream().allMatch(Process::isAlive));
     }
 
     private static Position checkpoint(PostgresServer server) throws SQLException {
