@@ -38,6 +38,7 @@ import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /** The new holders here take no connection, like a nightly job in the morning. */
 @Tag("thorough")
@@ -189,6 +190,18 @@ class TakeoverClearingTest extends FenceFixture {
             assertThat(ask(same, "show work_mem")).isEqualTo("7MB");
             assertThat(same.getNetworkTimeout()).isZero();
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_connection_that_all_threads_share_keeps_its_transaction(boolean isWrapped) throws Exception {
+        DataSource single = new SingleConnectionDataSource(url, isWrapped);
+        Connection shared = transaction(single, "set local work_mem = '7MB'");
+
+        takeOver(start(isWrapped ? new DelegatingDataSource(single) : single), "billing");
+
+        awaitAllPasses();
+        assertThat(ask(shared, "show work_mem")).isEqualTo("7MB");
     }
 
     @Test

@@ -15,6 +15,8 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.jdbc.datasource.SmartDataSource;
+import org.springframework.util.ClassUtils;
 
 /** Finds the application's pools for Postgres among its beans. */
 final class PostgresPools {
@@ -23,6 +25,9 @@ final class PostgresPools {
     /** Of Tomcat's pool, DBCP and c3p0. Most of their other counters would start the pool. */
     private static final List<String> COUNTERS =
             List.of("getPoolSize", "getNumIdle", "getNumActive", "getNumUserPools");
+
+    private static final boolean HAS_SPRING_JDBC = ClassUtils.isPresent(
+            "org.springframework.jdbc.datasource.SmartDataSource", PostgresPools.class.getClassLoader());
 
     private PostgresPools() {}
 
@@ -45,6 +50,7 @@ final class PostgresPools {
             return Optional.ofNullable(bean.get())
                     .flatMap(PoolSettings::of)
                     .filter(settings -> JdbcUrls.kind(settings.url()).equals("postgresql"))
+                    .filter(settings -> !sharesConnection(settings))
                     .map(settings -> withoutProxies(poolIn(settings)));
         } catch (RuntimeException e) {
             LOG.log(
@@ -53,6 +59,12 @@ final class PostgresPools {
                     e);
             return Optional.empty();
         }
+    }
+
+    /** A {@code SingleConnectionDataSource} gives all threads one connection, so a pass would close it, or commit their transaction. */
+    private static boolean sharesConnection(PoolSettings layer) {
+        PoolSettings inner = layer.inner();
+        return inner != null ? sharesConnection(inner) : HAS_SPRING_JDBC && layer.source() instanceof SmartDataSource;
     }
 
     /** Skips the wrappers around a known pool, because they may need the tenant of a request. */
