@@ -205,6 +205,19 @@ class TakeoverClearingTest extends FenceFixture {
     }
 
     @Test
+    void a_read_only_pool_ends_nothing_in_the_database_of_another_deployment() throws Exception {
+        Connection foreign = old.begin(fenced(url), BILL);
+        HikariDataSource reports = pool(url);
+        reports.setReadOnly(true);
+        reports.getConnection().close();
+
+        takeOver(start(pool(server.url()), reports), "billing");
+
+        awaitAllPasses();
+        assertThat(foreign.isValid(60)).isTrue();
+    }
+
+    @Test
     void a_pass_that_fails_is_logged_and_the_next_one_works() throws Exception {
         Connection left = old.begin(fenced(url), BILL);
         SilentProxy wire = wire();
