@@ -50,6 +50,7 @@ class WalCostIT {
             start("advisory locks, a quiet daemon", false, QUIET);
             start("advisory locks, a job each minute", false, EACH_MINUTE);
             start("advisory locks, a line every 3 s", false, PRINTING);
+            start("the same without kept output", false, "keep-output: false, " + PRINTING);
             start("SQL tables, a quiet daemon", true, QUIET);
             for (Setup each : setups) {
                 await().atMost(WINDOW)
