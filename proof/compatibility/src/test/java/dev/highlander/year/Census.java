@@ -21,9 +21,6 @@ record Census(Map<String, Long> objects, long threads, long descriptors, long ro
     /** Pools of threads and connections differ by a few from one moment to the next. */
     private static final int FEW = 20;
 
-    /** All censuses share the names of classes, or else a later one would count the strings of an earlier one. */
-    private static final Map<String, String> NAMES = new TreeMap<>();
-
     interface Round {
         void run(int number) throws Exception;
     }
@@ -83,10 +80,10 @@ record Census(Map<String, Long> objects, long threads, long descriptors, long ro
         CLASS.matcher(diagnose("gcClassHistogram"))
                 .results()
                 .filter(line -> Long.parseLong(line.group(1)) > 100)
-                .forEach(line -> objects.merge(
-                        NAMES.computeIfAbsent(line.group(2), name -> name), Long.parseLong(line.group(1)), Long::sum));
+                .forEach(line -> objects.merge(line.group(2).intern(), Long.parseLong(line.group(1)), Long::sum));
         assertThat(objects).containsKey(String.class.getName());
         // The JVM makes the strings of constants when their code first runs, which may be late for a rare branch.
+        // They are interned, like the names that this census keeps.
         long constants = Long.parseLong(INTERNED.matcher(diagnose("vmStringtable"))
                 .results()
                 .findFirst()

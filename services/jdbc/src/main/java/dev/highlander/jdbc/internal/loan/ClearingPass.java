@@ -20,8 +20,7 @@ public final class ClearingPass {
     public static void run(DataSource pool, List<TermFence> terms) {
         try (Connection handle = pool.getConnection()) {
             Connection postgres = KnownDriver.POSTGRES.unwrap(handle);
-            // A read-only pool leaves no row locks, and may lead to the database of another deployment with the same
-            // keys.
+            // A read-only pool leaves no row locks, and may lead to another deployment that has the same keys.
             if (postgres != null && !postgres.isReadOnly()) {
                 clear(postgres, terms);
             }
