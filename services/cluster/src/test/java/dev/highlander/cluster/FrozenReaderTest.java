@@ -14,6 +14,7 @@ import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jgroups.Address;
+import org.jgroups.BytesMessage;
 import org.jgroups.JChannel;
 import org.jgroups.stack.IpAddress;
 import org.junit.jupiter.api.AfterEach;
@@ -105,6 +106,26 @@ class FrozenReaderTest {
                     in.transferTo(OutputStream.nullOutputStream());
                 } catch (IOException e) {
                     // The connection is reset.
+                }
+            });
+        }
+    }
+
+    /** All messages pass through one queue of the bundler, in the order in which they are sent. */
+    @Test
+    void a_later_message_reaches_another_member() throws Exception {
+        try (ServerSocket healthy = new ServerSocket(0, 10, HERE)) {
+            Address other = new IpAddress(HERE, healthy.getLocalPort());
+            connections.retainAll(List.of(address, other));
+            byte[] message = new byte[LENGTH];
+
+            returns("the message to the other member", () -> {
+                for (int i = 0; i < 300; i++) {
+                    connections.down(new BytesMessage(address, message));
+                }
+                connections.down(new BytesMessage(other, message));
+                try (Socket socket = healthy.accept()) {
+                    assertThat(socket.getInputStream().readNBytes(LENGTH)).hasSize(LENGTH);
                 }
             });
         }

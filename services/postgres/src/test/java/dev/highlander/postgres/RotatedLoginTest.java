@@ -18,6 +18,11 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
+import java.util.logging.Handler;
+import java.util.logging.Level;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+import java.util.logging.StreamHandler;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,6 +41,17 @@ public final class RotatedLoginTest {
     private final String second = "second_" + database.name;
     private final Vault pool = new Vault();
     private final AtomicInteger runs = new AtomicInteger();
+    private final Logger log = Logger.getLogger("dev.highlander.postgres");
+    private final CompletableFuture<String> warningOfRoles = new CompletableFuture<>();
+    private final Handler warnings = new StreamHandler() {
+        @Override
+        public synchronized void publish(LogRecord line) {
+            String text = line.getMessage();
+            if (line.getLevel().equals(Level.WARNING) && text.contains(first) && text.contains(second)) {
+                warningOfRoles.complete(text);
+            }
+        }
+    };
     private Singleton job;
     private Singleton loop;
     private Term termOfLoop;
@@ -66,6 +82,7 @@ public final class RotatedLoginTest {
 
     @AfterEach
     void close() throws SQLException {
+        log.removeHandler(warnings);
         pool.answers.complete(true);
         job.close();
         database.close();
@@ -119,10 +136,12 @@ public final class RotatedLoginTest {
     @ValueSource(booleans = {false, true})
     void it_also_stays_while_it_holds_a_key_that_cannot_be_taken_back(boolean isNumber) throws Exception {
         start(builder -> isNumber ? builder : builder.stopOnOutage(), isNumber ? Key.number(7) : Key.of("loop"));
+        log.addHandler(warnings);
 
         rotate(false);
 
         awaitRuns();
+        assertThat(warningOfRoles).succeedsWithin(Nodes.TIMEOUT).asString().contains("stop-on-outage");
         assertThat(usersOfLocks()).containsExactly(first);
         assertThat(termOfLoop.isHeld()).isTrue();
         loop.close();

@@ -27,6 +27,8 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.postgresql.PGConnection;
+import org.postgresql.copy.CopyIn;
 
 /** Both lock services on Postgres can judge and end the session of a waiting call. */
 @Execution(ExecutionMode.CONCURRENT)
@@ -54,6 +56,21 @@ final class SessionQuestionTest {
 
             awaitAnswer(locks, new SessionQuestion(pid, Duration.ZERO, true), Answer.GONE);
             assertThat(statement).failsWithin(Nodes.TIMEOUT);
+        }
+    }
+
+    @Test
+    void a_statement_that_waits_for_its_client_does_not_work() throws Exception {
+        PostgresServer server = PostgresServer.shared(18);
+        String database = server.newDatabase();
+        try (Locks locks = connect(server.url(database), false);
+                Connection work = server.connect(database)) {
+            work.createStatement().execute("create table orders (id int)");
+
+            CopyIn copy = work.unwrap(PGConnection.class).getCopyAPI().copyIn("copy orders from stdin");
+
+            awaitAnswer(locks, new SessionQuestion(BackendPid.of(work), Duration.ZERO, false), Answer.SILENT);
+            assertThat(copy.endCopy()).isZero();
         }
     }
 

@@ -3,6 +3,7 @@ package dev.highlander.listeners;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.highlander.Term;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.listeners.ListenerContract.Instance;
 import dev.highlander.spring.ClusterSingleton;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -23,6 +25,7 @@ import org.springframework.beans.BeanUtils;
 import org.springframework.beans.BeanWrapperImpl;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.annotation.Bean;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.integration.core.MessageSource;
 import org.springframework.integration.dsl.IntegrationFlow;
 import org.springframework.integration.dsl.PollerSpec;
@@ -146,6 +149,43 @@ class WokenPollerTest {
 
         ListenerContract.soon().until(() -> instance.locks.holds().get(0).isReleased());
         assertThat(sql.queryForList("select id from charges", Integer.class)).contains(1);
+    }
+
+    /** A failed removal may have worked nevertheless, so the mark may be that of the next holder by now. */
+    @Test
+    void a_failed_removal_of_a_mark_is_not_repeated() {
+        AtomicInteger removals = new AtomicInteger();
+        SimpleMetadataStore unreachable = new SimpleMetadataStore() {
+            @Override
+            public String remove(String key) {
+                removals.incrementAndGet();
+                throw new IllegalStateException("on purpose");
+            }
+        };
+        var files = Files.inboundAdapter(folder).getObject();
+        files.setFilter(new FileSystemPersistentAcceptOnceFileListFilter(unreachable, ""));
+        afterCharge = this::loseKeyInItemsAndWakeLate;
+
+        poll(files);
+
+        ListenerContract.soon()
+                .failFast(() -> removals.get() > 1)
+                .until(() -> instance.locks.holds().get(0).isReleased() && removals.get() == 1);
+    }
+
+    private void loseKeyInItemsAndWakeLate() {
+        Term term = instance.singleton().term().orElseThrow();
+        try {
+            term.forEach(List.of(1, 2), new SimpleAsyncTaskExecutor(), 1, item -> {
+                instance.loseKey();
+                ListenerContract.soon().until(() -> !term.isHeld());
+            });
+        } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
+        } finally {
+            time.wakeLate();
+            pollsHaveEnded.countDown();
+        }
     }
 
     /** Spring Integration 7 has moved the adapter to another package. */

@@ -59,6 +59,23 @@ class LateAnswerTest {
                 .isEqualTo("08003");
     }
 
+    /** The first reply begins a wait of about 5 s, which ends before the last question, because these come a second apart. */
+    @Test
+    void no_wait_ends_while_the_node_is_disconnected() throws Exception {
+        AtomicInteger questions = new AtomicInteger();
+
+        assertThat(outcomeOfCommit(question -> {
+                    int number = questions.incrementAndGet();
+                    if (number == 1) {
+                        return Answer.SILENT;
+                    } else if (number == 9) {
+                        wire.heal();
+                    }
+                    throw new IllegalStateException("disconnected");
+                }))
+                .isEqualTo("ok");
+    }
+
     @Test
     void a_call_that_is_aborted_in_a_second_outage_loses_its_session_at_the_reconnect() throws Exception {
         AtomicInteger failures = new AtomicInteger();

@@ -75,8 +75,8 @@ record LateAnswer(TiedConnection connection, Call call, CallSession session, Run
                 cut.run();
             }
         } else {
-            cut.run(); // a close gives the connection back whenever its rollback ends, so only an abort keeps it
-            // from the pool
+            // A close gives the connection back whenever its rollback ends, so only an abort keeps it from the pool.
+            cut.run();
             endSessionIfAborted();
         }
     }
