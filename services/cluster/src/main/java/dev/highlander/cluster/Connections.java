@@ -14,10 +14,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import javax.annotation.concurrent.GuardedBy;
@@ -267,16 +269,22 @@ final class Connections extends TCP {
     @Override
     public void retainAll(Collection<Address> members) {
         present = members;
-        var unused = getTimer().schedule(this::closeOthers, LAST_MESSAGES_MILLIS, TimeUnit.MILLISECONDS);
+        Set<Connection> earlier = new HashSet<>();
+        srv.forAllConnections((to, connection) -> earlier.add(connection));
+        var unused = getTimer().schedule(() -> closeOthers(earlier), LAST_MESSAGES_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    private void closeOthers() {
+    /** Spares a later connection, because its node may be joining. Without an answer, that node would form a cluster of its own. */
+    private void closeOthers(Set<Connection> earlier) {
+        Set<Address> kept = new HashSet<>(present);
         srv.forAllConnections((to, connection) -> {
-            if (!isMember(to)) {
+            if (isMember(to) || !earlier.contains(connection)) {
+                kept.add(to);
+            } else {
                 close(connection);
             }
         });
-        super.retainAll(present); // Removes them from the tables of JGroups.
+        super.retainAll(kept); // Removes the others from the tables of JGroups.
     }
 
     private static void close(Connection connection) {

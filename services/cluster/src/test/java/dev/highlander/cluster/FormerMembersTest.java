@@ -4,9 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.highlander.cluster.internal.jgroups.ListDiscovery;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.lang.ref.WeakReference;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +32,9 @@ import org.junit.jupiter.api.Test;
 class FormerMembersTest {
     private static final InetAddress HERE = InetAddress.getLoopbackAddress();
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+    /** A message is longer than the greeting that opens its connection, so a read of this many bytes has to wait for it. */
+    private static final int LENGTH = 1000;
 
     private final String cluster = "former-" + UUID.randomUUID();
     private final List<Integer> ports = FreePorts.of(3);
@@ -53,6 +60,31 @@ class FormerMembersTest {
     private static WeakReference<Address> sendTo(JChannel node, Address address) {
         node.getProtocolStack().getTransport().down(new EmptyMessage(address));
         return new WeakReference<>(address);
+    }
+
+    @Test
+    void a_view_closes_their_connections_but_not_that_of_a_node_that_joins_just_after_it() throws Exception {
+        Connections connections = (Connections) join(0).getProtocolStack().getTransport();
+        try (ServerSocket former = new ServerSocket(0, 1, HERE);
+                ServerSocket joining = new ServerSocket(0, 1, HERE);
+                Socket ofFormer = connect(connections, former)) {
+            connections.retainAll(List.of());
+            try (Socket ofJoining = connect(connections, joining)) {
+                ofFormer.getInputStream().transferTo(OutputStream.nullOutputStream());
+
+                connections.send(new IpAddress(HERE, joining.getLocalPort()), new byte[LENGTH], 0, LENGTH);
+
+                assertThat(ofJoining.getInputStream().readNBytes(LENGTH)).hasSize(LENGTH);
+            }
+        }
+    }
+
+    private static Socket connect(Connections connections, ServerSocket peer) throws IOException {
+        connections.send(new IpAddress(HERE, peer.getLocalPort()), new byte[LENGTH], 0, LENGTH);
+        Socket socket = peer.accept();
+        socket.setSoTimeout((int) TIMEOUT.toMillis());
+        assertThat(socket.getInputStream().readNBytes(LENGTH)).hasSize(LENGTH);
+        return socket;
     }
 
     @Test

@@ -52,7 +52,6 @@ class FrozenReaderTest {
                 problem -> {});
         channel.connect("frozen-" + UUID.randomUUID());
         connections = (Connections) channel.getProtocolStack().getTransport();
-        connections.retainAll(List.of(address)); // Otherwise its connection is closed shortly after the first view.
     }
 
     @AfterEach
@@ -116,7 +115,6 @@ class FrozenReaderTest {
     void a_later_message_reaches_another_member() throws Exception {
         try (ServerSocket healthy = new ServerSocket(0, 10, HERE)) {
             Address other = new IpAddress(HERE, healthy.getLocalPort());
-            connections.retainAll(List.of(address, other));
             byte[] message = new byte[LENGTH];
 
             returns("the message to the other member", () -> {
