@@ -20,7 +20,8 @@ function eventsOf(keys) {
   const events = [];
   const earliest = new Map();
   for (const move of all) {
-    const id = `${causeOf(move)} ${move.term.node}`;
+    // The ledger has one reason for a pause, a drain and a handover, so only their texts tell them apart.
+    const id = `${causeOf(move)} ${move.term.reason && endOf(move.term)} ${move.term.node}`;
     if (!earliest.has(id) || earliest.get(id).at(-1).time - move.time > SAME_EVENT_WITHIN) {
       events.push([]);
       earliest.set(id, events.at(-1));

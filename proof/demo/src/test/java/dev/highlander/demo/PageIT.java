@@ -258,18 +258,32 @@ class PageIT {
 
     @Test
     void cron_gets_exact_words_or_none() throws Exception {
-        Path scripts = Path.of("../../highlander-page/src/main/resources/dev/highlander/page/internal");
         List<String> table = Files.readAllLines(Path.of("src/test/resources/cron-in-words.txt")).stream()
                 .filter(line -> !line.startsWith("#"))
                 .toList();
 
-        String answer = browser.run(
-                Files.readString(scripts.resolve("words.js")) + Files.readString(scripts.resolve("cron.js")) + """
+        String answer = browser.run(source("words.js") + source("cron.js") + """
                 return arguments[0].map(line => line.split(' | ')[0]).map(cron => `${cron} | ${cronInWords(cron) ?? '-'}`).join('\\n');
-                """,
-                table);
+                """, table);
 
         assertThat(answer.lines()).isNotEmpty().containsExactlyElementsOf(table);
+    }
+
+    @Test
+    void a_pause_and_a_handover_from_one_node_are_two_moves() throws Exception {
+        String events = browser.run(source("words.js") + source("moves.js") + """
+                const at = seconds => new Date(seconds * SECOND).toISOString();
+                const term = (node, began, seen) => ({node, seen, reason: 'stepped down', began: at(began), ended: at(began + 1)});
+                const terms = [term('c', 20), term('b', 10, 'node_up'), term('b', 0, 'pause')];
+                return eventsOf([{key: 'poller', jobs: [], terms}]).map(event => event.map(move => move.term.seen).join('+')).join(' ');
+                """);
+
+        assertThat(events).isEqualTo("node_up pause");
+    }
+
+    private static String source(String script) throws Exception {
+        return Files.readString(
+                Path.of("../../highlander-page/src/main/resources/dev/highlander/page/internal", script));
     }
 
     /** Each text of a real answer gets markup and an escape sequence, also those that no node could send. */
