@@ -25,12 +25,15 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -176,8 +179,7 @@ class InboxDeploymentsTest {
         String node = args[0];
         Journal journal = new Journal(Path.of(args[1], "journal"));
         var server = new SftpRemoteFileTemplate(SftpServer.sessions(Integer.parseInt(args[4])));
-        HikariDataSource database = new HikariDataSource();
-        database.setJdbcUrl(args[2]);
+        Databases databases = new Databases(args[2]);
         new SpringApplicationBuilder(ListenerContract.Application.class)
                 .sources(MailInbox.class, SftpInbox.class, FolderInbox.class, OtherForms.class)
                 .properties("highlander.node=" + node, "highlander.url=" + args[2], "highlander.outlast=10s")
@@ -188,9 +190,9 @@ class InboxDeploymentsTest {
                 .initializers(context -> {
                     var beans = context.getBeanFactory();
                     beans.registerSingleton("server", server);
-                    beans.registerSingleton("database", database);
+                    beans.registerSingleton("databases", databases);
                     beans.registerSingleton("orders", new WaitingOrders(node, journal));
-                    beans.addBeanPostProcessor(new Transactions(database, node.equals("virtual") ? 1 : 0));
+                    beans.addBeanPostProcessor(new Transactions(databases, node.equals("virtual") ? 1 : 0));
                     if (node.equals("virtual") && Runtime.version().feature() < 21) {
                         // Boot's scheduler for virtual threads begins each poll on a new thread, here on one of the
                         // platform.
@@ -209,14 +211,35 @@ class InboxDeploymentsTest {
         return Highlander.find(key).orElseThrow();
     }
 
+    /**
+     * A pool for each source. On virtual threads, polls overlap and wait for the rows of the poll that holds its item, until they have
+     * taken all connections. In a shared pool, a slower source would then never get its first item.
+     */
+    private static final class Databases {
+        private final Map<String, DataSource> pools = new HashMap<>();
+
+        Databases(String url) {
+            for (String key : KEYS) {
+                HikariDataSource pool = new HikariDataSource();
+                pool.setJdbcUrl(url);
+                pool.setMinimumIdle(0);
+                pools.put(key, pool);
+            }
+        }
+
+        DataSource of(String key) {
+            return pools.get(key);
+        }
+    }
+
     /** Makes the pollers at the even or the odd places of {@link #KEYS} transactional. */
-    private record Transactions(DataSource database, int parity) implements BeanPostProcessor {
+    private record Transactions(Databases databases, int parity) implements BeanPostProcessor {
         @Override
         public Object postProcessAfterInitialization(Object bean, String name) {
-            if (bean instanceof SourcePollingChannelAdapter adapter
-                    && KEYS.indexOf(name.split("\\.", -1)[0]) % 2 == parity) {
+            String key = name.split("\\.", -1)[0];
+            if (bean instanceof SourcePollingChannelAdapter adapter && KEYS.indexOf(key) % 2 == parity) {
                 adapter.setAdviceChain(List.of(new TransactionInterceptorBuilder()
-                        .transactionManager(new DataSourceTransactionManager(database))
+                        .transactionManager(new DataSourceTransactionManager(databases.of(key)))
                         .build()));
             }
             return bean;
@@ -239,13 +262,23 @@ class InboxDeploymentsTest {
         }
 
         @Bean
-        JdbcMetadataStore seen(DataSource database) {
-            return new JdbcMetadataStore(database);
+        JdbcMetadataStore seenScans(Databases databases) {
+            return new JdbcMetadataStore(databases.of("scans"));
+        }
+
+        @Bean
+        JdbcMetadataStore seenDownloads(Databases databases) {
+            return new JdbcMetadataStore(databases.of("downloads"));
+        }
+
+        @Bean
+        JdbcMetadataStore seenStreams(Databases databases) {
+            return new JdbcMetadataStore(databases.of("streams"));
         }
 
         @Bean
         @ClusterSingleton("scans")
-        IntegrationFlow scans(JdbcMetadataStore seen) {
+        IntegrationFlow scans(@Qualifier("seenScans") JdbcMetadataStore seen) {
             return poll(Files.inboundAdapter(new File(root, "scans"))
                     .filter(new FileSystemPersistentAcceptOnceFileListFilter(seen, "scans"))
                     .preventDuplicates(true));
@@ -253,7 +286,7 @@ class InboxDeploymentsTest {
 
         @Bean
         @ClusterSingleton("downloads")
-        IntegrationFlow downloads(JdbcMetadataStore seen, SftpRemoteFileTemplate server) {
+        IntegrationFlow downloads(@Qualifier("seenDownloads") JdbcMetadataStore seen, SftpRemoteFileTemplate server) {
             return poll(Sftp.inboundAdapter(server.getSessionFactory())
                     .remoteDirectory("downloads")
                     .localDirectory(new File(root, "local-" + orders.node()))
@@ -262,7 +295,7 @@ class InboxDeploymentsTest {
 
         @Bean
         @ClusterSingleton("streams")
-        IntegrationFlow streams(JdbcMetadataStore seen, SftpRemoteFileTemplate server) {
+        IntegrationFlow streams(@Qualifier("seenStreams") JdbcMetadataStore seen, SftpRemoteFileTemplate server) {
             return poll(Sftp.inboundStreamingAdapter(server)
                     .remoteDirectory("streams")
                     .filter(new SftpPersistentAcceptOnceFileListFilter(seen, "streams")));
