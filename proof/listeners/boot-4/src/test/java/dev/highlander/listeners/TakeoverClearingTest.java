@@ -18,9 +18,12 @@ import dev.highlander.job.Schedule;
 import dev.highlander.lock.Subscription;
 import dev.highlander.spring.HighlanderAutoConfiguration;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -37,6 +40,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
@@ -46,6 +50,8 @@ class TakeoverClearingTest extends FenceFixture {
     /** Boot's initializers of databases would start the primary pool themselves. */
     @ImportAutoConfiguration(HighlanderAutoConfiguration.class)
     static class OnlyHighlander {}
+
+    private final List<Connection> lentWithoutTenant = new CopyOnWriteArrayList<>();
 
     @Test
     void the_primary_pool_is_started_and_cleared() throws Exception {
@@ -202,6 +208,60 @@ class TakeoverClearingTest extends FenceFixture {
 
         awaitAllPasses();
         assertThat(ask(shared, "show work_mem")).isEqualTo("7MB");
+    }
+
+    @Test
+    void a_subclass_of_a_pool_that_needs_a_tenant_loses_no_connection() {
+        HikariDataSource pool = new HikariDataSource() {
+            @Override
+            public Connection getConnection() throws SQLException {
+                return forTenant(super.getConnection());
+            }
+        };
+        opened.push(pool);
+        pool.setJdbcUrl(url);
+
+        takeOver(start(pool), "billing");
+
+        awaitAllPasses();
+        assertThat(lentWithoutTenant).isEmpty();
+    }
+
+    @Test
+    void a_wrapper_that_needs_a_tenant_loses_no_connection_of_an_unknown_source() {
+        DataSource wrapper = new DelegatingDataSource(new DriverManagerDataSource(url)) {
+            @Override
+            public Connection getConnection() throws SQLException {
+                return forTenant(super.getConnection());
+            }
+        };
+
+        takeOver(start(wrapper), "billing");
+
+        awaitAllPasses();
+        assertThat(lentWithoutTenant).isEmpty();
+    }
+
+    private Connection forTenant(Connection connection) {
+        lentWithoutTenant.add(connection);
+        throw new IllegalStateException("This thread has no tenant.");
+    }
+
+    @Test
+    void a_subclass_of_a_pool_that_only_configures_it_is_cleared() throws Exception {
+        Connection left = old.begin(fenced(url), BILL);
+        HikariDataSource pool = new HikariDataSource() {
+            @Override
+            public String getJdbcUrl() {
+                return url;
+            }
+        };
+        opened.push(pool);
+        pool.setJdbcUrl(url);
+
+        takeOver(start(pool), "billing");
+
+        awaitEnd(left);
     }
 
     @Test

@@ -8,15 +8,18 @@ import java.lang.System.Logger.Level;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.jdbc.datasource.SmartDataSource;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 
 /** Finds the application's pools for Postgres among its beans. */
 final class PostgresPools {
@@ -51,7 +54,8 @@ final class PostgresPools {
                     .flatMap(PoolSettings::of)
                     .filter(settings -> JdbcUrls.kind(settings.url()).equals("postgresql"))
                     .filter(settings -> !sharesConnection(settings))
-                    .map(settings -> withoutProxies(poolIn(settings)));
+                    .map(settings -> withoutProxies(poolIn(settings)))
+                    .filter(pool -> !overridesBorrow(pool));
         } catch (RuntimeException e) {
             LOG.log(
                     Level.DEBUG,
@@ -78,6 +82,16 @@ final class PostgresPools {
             }
         }
         return bean.source();
+    }
+
+    /** An override from another package may borrow, fail for want of a tenant, and never give the connection back. */
+    private static boolean overridesBorrow(DataSource pool) {
+        return Stream.<Class<?>>iterate(ClassUtils.getUserClass(pool), Objects::nonNull, Class::getSuperclass)
+                        .flatMap(type -> Stream.ofNullable(ReflectionUtils.findMethod(type, "getConnection")))
+                        .map(borrow -> borrow.getDeclaringClass().getPackageName())
+                        .distinct()
+                        .count()
+                > 1;
     }
 
     private static DataSource withoutProxies(DataSource source) {
