@@ -96,7 +96,10 @@ final class Clearing {
         if (marks.excludesSuccessor()) {
             for (Leftover each : left) {
                 if (each.pid == 0 || !end(postgres, marks.key(), each)) {
-                    LoanLog.LOG.log(Level.WARNING, marks.key() + ": other work may wait for " + describe(each, false));
+                    LoanLog.LOG.log(
+                            Level.WARNING,
+                            marks.key() + ": unless another pool ends it, other work may wait for "
+                                    + describe(each, false));
                 }
             }
         }
