@@ -121,6 +121,7 @@ class ForEachTest {
         return IntStream.range(0, count).boxed().toList();
     }
 
+    @SuppressWarnings("UnnecessaryLambda") // the tests need an Iterable
     private static Iterable<Integer> endless() {
         return () -> Stream.iterate(0, last -> last + 1).iterator();
     }
@@ -147,6 +148,7 @@ class ForEachTest {
 
     @ParameterizedTest
     @EnumSource
+    @SuppressWarnings("ThreadPriorityCheck") // a yield only makes an overlap likelier
     void each_item_runs_once_under_the_term_and_within_the_limit(Kind kind) throws Exception {
         AtomicInteger running = new AtomicInteger();
 
@@ -311,6 +313,7 @@ class ForEachTest {
     }
 
     @Test
+    @SuppressWarnings("StreamToIterable") // the items must be read only once
     void only_the_caller_reads_the_items_and_stays_close_to_them() throws Exception {
         Thread caller = Thread.currentThread();
         AtomicInteger ended = new AtomicInteger();
@@ -327,6 +330,7 @@ class ForEachTest {
     }
 
     @Test
+    @SuppressWarnings("StreamToIterable") // the items must be read only once
     void a_failure_of_the_iterator_waits_for_the_running_items() throws Exception {
         CompletableFuture<Void> runs = new CompletableFuture<>();
         CompletableFuture<Void> end = new CompletableFuture<>();

@@ -155,6 +155,7 @@ class ChildInEachPlaceTest {
 
     @ParameterizedTest
     @EnumSource
+    @SuppressWarnings("FutureReturnValueIgnored") // the list of lives keeps the future
     void a_component_whose_check_hangs_was_last_at_work_before_that_check(Place place) throws Exception {
         start(
                 ChildSpec.component(
@@ -262,6 +263,7 @@ class ChildInEachPlaceTest {
         return life;
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // the list of lives keeps the future
     private ChildSpec childOf(Kind kind) {
         ChildSpec child = switch (kind) {
             case TASK -> ChildSpec.task("orders", () -> newLife().join());

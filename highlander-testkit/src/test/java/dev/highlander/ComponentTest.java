@@ -151,6 +151,7 @@ class ComponentTest {
     }
 
     @Test
+    @SuppressWarnings("ThreadPriorityCheck") // the check must stay runnable while it waits
     void a_check_that_is_slower_than_the_clock_of_a_test_kills_no_component() {
         long aMinuteLater = time.nanos() + ofSeconds(61).toNanos();
         Thread test = Thread.currentThread();

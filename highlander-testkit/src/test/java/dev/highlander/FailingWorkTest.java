@@ -22,8 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** A singleton reports the failures of its pollers and listeners, and goes on running. */
 class FailingWorkTest {
-    private static final Exception FAILURE = new IllegalStateException("secret", new IOException("secret"));
-
+    private final Exception failure = new IllegalStateException("secret", new IOException("secret"));
     private final ManualTime time = ManualTime.withThreads();
     private final FakeLocks locks = FakeLocks.withoutLease(time).automatic();
     private final FailureWatch poller = new FailureWatch(OpenSingletons::workOf);
@@ -50,7 +49,7 @@ class FailingWorkTest {
     @Test
     void only_failures_that_last_are_a_problem_of_the_health_and_it_stays_up() {
         try (NodeHealth health = new NodeHealth(locks, Duration.ofSeconds(30))) {
-            poller.pollFailed(FAILURE, Duration.ZERO, false);
+            poller.pollFailed(failure, Duration.ZERO, false);
             assertThat(kind()).contains(Kind.WORK_FAILED);
             assertThat(health.problems(List.of(singleton))).isEmpty();
 
@@ -71,7 +70,7 @@ class FailingWorkTest {
         keepFailing();
 
         otherPoller.messageHandled();
-        otherPoller.pollFailed(FAILURE, Duration.ZERO, false);
+        otherPoller.pollFailed(failure, Duration.ZERO, false);
         assertThat(kind()).contains(Kind.WORK_KEEPS_FAILING);
 
         otherPoller.messageHandled();
@@ -114,7 +113,7 @@ class FailingWorkTest {
     private void keepFailing() {
         for (int i = 0; i < 3; i++) {
             time.advance(Duration.ofSeconds(30));
-            poller.pollFailed(FAILURE, Duration.ofSeconds(30), false);
+            poller.pollFailed(failure, Duration.ofSeconds(30), false);
         }
     }
 

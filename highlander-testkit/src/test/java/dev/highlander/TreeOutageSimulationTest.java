@@ -111,6 +111,7 @@ class TreeOutageSimulationTest {
         private final TreeMutant mutant;
         private final int graceStepSeconds;
 
+        @SuppressWarnings("EnumOrdinal") // the seeds take the situations in turn
         Run(long seed, TreeMutant mutant, int graceStepSeconds) throws Exception {
             this.random = new SplittableRandom(seed);
             this.mutant = mutant;

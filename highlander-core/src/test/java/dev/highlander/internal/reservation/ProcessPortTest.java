@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The proof of a death, on the real kernel. A folder stands in for {@code /proc} where a test needs another machine. */
 @EnabledOnOs(OS.LINUX)
+@SuppressWarnings("AddressSelection") // the port is bound to exactly this address
 class ProcessPortTest {
     private static final String BOOT = "sys/kernel/random/boot_id";
     private static final String HOST = "sys/kernel/hostname";

@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Lets a test run its code inside a job or a handler. */
 final class Worker implements AutoCloseable {
+    @SuppressWarnings("UnnecessaryLambda") // only its identity counts
     private static final Runnable END = () -> {};
 
     private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();

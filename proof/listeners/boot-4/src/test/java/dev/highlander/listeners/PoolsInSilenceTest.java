@@ -87,6 +87,7 @@ class PoolsInSilenceTest {
         assertWorkEnds(BasicDataSource.class, Poller.class, Moment.IN_STATEMENT, HookedDbcp.class);
     }
 
+    @SuppressWarnings("EnumOrdinal") // a third of the combinations has each pair
     private static List<DynamicTest> combinations(boolean ofPairs) {
         List<DynamicTest> tests = new ArrayList<>();
         for (Class<?> pool : POOLS) {

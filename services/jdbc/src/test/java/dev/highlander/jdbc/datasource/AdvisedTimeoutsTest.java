@@ -167,7 +167,7 @@ class AdvisedTimeoutsTest {
                 pool.setConnectionCustomizerClassName(OwnCustomizer.class.getName());
                 pool.setTestConnectionOnCheckout(true);
                 pool.setMaxPoolSize(2);
-                pools.add(pool::close);
+                pools.add(pool);
                 yield pool;
             }
         };

@@ -19,7 +19,7 @@ class AbortTest {
             if (!callsOfDriver.isEmpty()) {
                 throw new SQLException("Cannot close connection (invalidating pooled object failed)");
             }
-            return method.getName().equals("unwrap") ? driver : Boolean.FALSE;
+            return method.getName().equals("unwrap") ? driver : false;
         });
 
         Abort.inDriver(handle);

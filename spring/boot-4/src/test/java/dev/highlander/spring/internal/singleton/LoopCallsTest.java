@@ -182,9 +182,9 @@ class LoopCallsTest {
     }
 
     static class OtherImplementation extends Caller {
-        private final Sender report = new Report();
+        private final Sender report = new OtherSender();
 
-        record Report() implements Sender {
+        record OtherSender() implements Sender {
             @Override
             public void send() {}
         }
