@@ -24,6 +24,8 @@ import java.util.Locale;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -34,17 +36,29 @@ import org.junit.jupiter.api.Timeout;
 class RestartIT {
     private static final String NONE = "none";
     private static final String PRESENT = "present";
+    private static final List<String> RELEASES =
+            List.of("0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0", "0.12.0");
 
     /** Many JVMs that start at once would cost the running ones their leases. */
     private static final Semaphore STARTS = new Semaphore(2, true);
 
+    /** Each lane would otherwise build its release beside the nodes of the others. */
+    @BeforeAll
+    @Timeout(value = 1, unit = TimeUnit.HOURS)
+    static void build() throws Exception {
+        for (String release : RELEASES) {
+            Version.released(release);
+        }
+    }
+
+    /** The lock services take turns, because each has up to two JVMs for each standby. */
     @Test
     void a_restart_ends_the_wait() {
-        Drills.sideBySide(Service.wanted(), service -> {
+        for (Service service : Service.wanted()) {
             try (LocalServer server = service.start()) {
                 drill(service.name(), service.url(server, server.port()));
             }
-        });
+        }
     }
 
     @Test
@@ -57,7 +71,7 @@ class RestartIT {
 
     private static void drill(String service, String url) {
         List<String> standbys =
-                List.of(NONE, PRESENT, "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0", "0.12.0");
+                Stream.concat(Stream.of(NONE, PRESENT), RELEASES.stream()).toList();
         Drills.sideBySide(standbys, standby -> {
             try (Nodes nodes = new Nodes(service, url, standby.replace('.', '-'))) {
                 double seconds = killAndRestart(nodes, standby) / 1e9;
