@@ -9,11 +9,8 @@ import dev.highlander.lock.Lease;
 public final class LifelineVisitor {
     /** How long a whole challenge may take. */
     static final long TIMEOUT_NANOS = 10_000_000_000L;
-    /**
-     * How long a standby may be silent between two challenges. A standby asks again within its lease, so this is the longest
-     * possible lease. The standby could mistake an earlier close for the death of this process.
-     */
-    static final long IDLE_NANOS = Lease.MAX.toNanos();
+    /** How long a standby may be silent between two challenges. Its lease is unknown here. */
+    static final long IDLE_NANOS = idleLimit(Lease.MAX.toNanos());
     /** The rate limit of one connection. A standby sends only a few challenges in each lease. */
     public static final int CHALLENGES_A_SECOND = 50;
 
@@ -28,6 +25,14 @@ public final class LifelineVisitor {
     public LifelineVisitor(long now) {
         deadline = now + TIMEOUT_NANOS;
         second = now;
+    }
+
+    /**
+     * How long a silent connection stays open. For one lease after an answer, a standby could mistake a close for the death of this
+     * process. It counts that lease on its own clock, which may be slower.
+     */
+    public static long idleLimit(long leaseNanos) {
+        return 2 * leaseNanos;
     }
 
     /** The decision about a byte. */

@@ -83,10 +83,10 @@ class LifelineVisitorTest {
 
     /** The end of a silent connection, and then a firewall that refuses new ones, would look like the death of a living holder. */
     @Test
-    void between_two_challenges_it_may_be_silent_for_the_longest_lease() {
+    void between_two_challenges_it_may_be_silent_for_the_longest_lease_on_a_slower_clock() {
         send(CHALLENGE, 0);
 
-        assertThat(visitor.deadline()).isGreaterThan(Lease.of(Lease.MAX).heartbeat());
+        assertThat(visitor.deadline()).isGreaterThan((long) (Lease.MAX.toNanos() * 1.1 / 0.9));
     }
 
     @Test

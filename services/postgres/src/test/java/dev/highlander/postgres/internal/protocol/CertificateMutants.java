@@ -39,6 +39,9 @@ final class CertificateMutants {
                 "proves only one end of a connection",
                 new Listening(PostgresProtocol::new, CERTIFICATES, Flaw.PROOF_OF_ONE_END));
         all.put(
+                "closes a silent connection after one lease",
+                new Listening(PostgresProtocol::new, CERTIFICATES, Flaw.IDLE_FOR_ONE_LEASE));
+        all.put(
                 "takes the death of an earlier holder for that of the last",
                 new Listening(AnyHolder::new, CERTIFICATES, Flaw.NONE));
         all.put("says that it runs while it only settles", new Listening(TellsTooEarly::new, CERTIFICATES, Flaw.NONE));

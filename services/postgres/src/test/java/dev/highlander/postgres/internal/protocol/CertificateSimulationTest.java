@@ -26,7 +26,7 @@ class CertificateSimulationTest {
     /** The seed that finds each mistake. */
     private static final Map<String, Integer> FOUND_BY = Map.of(
             "takes a refusal at an address that never answered",
-            0,
+            47,
             "takes the end of a connection for death",
             3,
             "takes a reset for an orderly end",
@@ -35,12 +35,14 @@ class CertificateSimulationTest {
             73,
             "takes the end of one connection for that of the other",
             2247,
+            "closes a silent connection after one lease",
+            2190,
             "takes the death of an earlier holder for that of the last",
-            12,
+            837,
             "says that it runs while it only settles",
             0,
             "takes the death of whoever was at an address for that of who is there now",
-            182,
+            82,
             "closes its listener before its child is down",
             12);
 

@@ -3,9 +3,11 @@ package dev.highlander.postgres.internal.protocol;
 import dev.highlander.internal.lifeline.Announcement;
 import dev.highlander.internal.lifeline.Certificates;
 import dev.highlander.internal.lifeline.LifelineProof;
+import dev.highlander.internal.lifeline.LifelineVisitor;
 import dev.highlander.internal.lifeline.ListenAddress;
 import dev.highlander.internal.lifeline.ProcessInstanceId;
 import dev.highlander.lock.Lease;
+import dev.highlander.time.Time;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -28,7 +30,9 @@ final class SimLifelines {
         /** Closed when the session is lost, while the child may still run. */
         CLOSED_BEFORE_THE_CHILD,
         /** The caller's end of a connection is no part of the proof. */
-        PROOF_OF_ONE_END
+        PROOF_OF_ONE_END,
+        /** A silent connection is closed after exactly one lease, which a caller's slower clock has not yet counted. */
+        IDLE_FOR_ONE_LEASE
     }
 
     /** Makes what decides about certificates: the real one, or one with a mistake. */
@@ -398,9 +402,10 @@ final class SimLifelines {
         });
     }
 
-    /** As the listener does, though not as soon. */
+    /** As the listener does with a caller whose lease is the longest possible. */
     private void hangUpOnceIdle(Line line, SimProcess listener, long challenges) {
-        world.at(world.now() + lease + SimWorld.MILLI, listener, () -> {
+        long limit = how.flaw == Flaw.IDLE_FOR_ONE_LEASE ? lease : LifelineVisitor.idleLimit(lease);
+        world.byTheClock(Time.plus(listener.local(), limit), 0, listener, () -> {
             if (lines.contains(line) && line.challenges == challenges) {
                 end(line, true);
             }
