@@ -31,7 +31,7 @@ import java.util.function.Predicate;
  * sharing the port. Java closes sockets that a child process would inherit. Native code that forks must do the same.
  *
  * <p>One daemon thread does all work, without blocking. It limits input from the network: 24 bytes at a time, a few
- * seconds to send them, a few hundred connections, and one remark for each peer that sends something else.
+ * seconds for the first challenge, a few hundred connections, and one remark for each peer that sends something else.
  */
 public final class Lifeline {
     /**
@@ -321,7 +321,6 @@ public final class Lifeline {
                             .flip();
                     caller.challenged = true;
                     caller.wantsNudges = LifelineProof.asksForNudges(caller.visitor.challenge());
-                    caller.visitor.answering(now);
                     if (greeted.size() < REMARKED && greeted.add(caller.peer)) {
                         say(
                                 reached,
@@ -336,12 +335,7 @@ public final class Lifeline {
 
     private static boolean write(SelectionKey key, Caller caller) throws IOException {
         ((SocketChannel) key.channel()).write(caller.out);
-        if (caller.out.hasRemaining()) {
-            key.interestOps(SelectionKey.OP_WRITE);
-        } else {
-            caller.visitor.answered(System.nanoTime());
-            key.interestOps(SelectionKey.OP_READ);
-        }
+        key.interestOps(caller.out.hasRemaining() ? SelectionKey.OP_WRITE : SelectionKey.OP_READ);
         return true;
     }
 

@@ -7,9 +7,9 @@ import dev.highlander.lock.Lease;
  * no I/O and no clock. Times are in nanoseconds.
  */
 public final class LifelineVisitor {
-    /** How long a whole challenge may take. */
+    /** How long a new connection has for its first challenge. */
     static final long TIMEOUT_NANOS = 10_000_000_000L;
-    /** How long a standby may be silent between two challenges. Its lease is unknown here. */
+    /** How long a standby may be silent between two challenges. The listener does not know its lease, so it assumes the longest. */
     static final long IDLE_NANOS = idleLimit(Lease.MAX.toNanos());
     /** The rate limit of one connection. A standby sends only a few challenges in each lease. */
     public static final int CHALLENGES_A_SECOND = 50;
@@ -28,8 +28,8 @@ public final class LifelineVisitor {
     }
 
     /**
-     * How long a silent connection stays open. For one lease after an answer, a standby could mistake a close for the death of this
-     * process. It counts that lease on its own clock, which may be slower.
+     * How long a silent connection stays open after an answer. For one lease, a standby could mistake a close for the death of this
+     * process. The limit is two leases, because the standby's clock may be slower.
      */
     public static long idleLimit(long leaseNanos) {
         return 2 * leaseNanos;
@@ -51,7 +51,6 @@ public final class LifelineVisitor {
             return Verdict.FOREIGN;
         }
         if (length < LifelineProof.CHALLENGE) {
-            deadline = length == 1 ? now + TIMEOUT_NANOS : deadline;
             return Verdict.MORE;
         }
         length = 0;
@@ -71,16 +70,6 @@ public final class LifelineVisitor {
     /** The challenge that has just been completed. */
     public byte[] challenge() {
         return came.clone();
-    }
-
-    /** The answer is being sent. This may take as long as a challenge. */
-    public void answering(long now) {
-        deadline = now + TIMEOUT_NANOS;
-    }
-
-    /** The answer has been sent. */
-    public void answered(long now) {
-        deadline = now + IDLE_NANOS;
     }
 
     /** The time at which a silent connection is closed. */

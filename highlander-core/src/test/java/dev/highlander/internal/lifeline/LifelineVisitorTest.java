@@ -63,22 +63,22 @@ class LifelineVisitorTest {
     }
 
     @Test
-    void a_challenge_has_ten_seconds_from_the_connection_or_its_first_byte_not_more_by_trickling() {
+    void the_first_challenge_has_ten_seconds_from_the_connection_not_more_by_trickling() {
         assertThat(visitor.deadline()).isEqualTo(LifelineVisitor.TIMEOUT_NANOS);
         visitor.next(CHALLENGE[0], 5);
         visitor.next(CHALLENGE[1], 9);
 
-        assertThat(visitor.deadline()).isEqualTo(5 + LifelineVisitor.TIMEOUT_NANOS);
+        assertThat(visitor.deadline()).isEqualTo(LifelineVisitor.TIMEOUT_NANOS);
     }
 
     @Test
-    void once_it_has_asked_it_may_be_silent_for_longer() {
+    void once_it_has_asked_it_may_be_silent_for_longer_even_within_a_challenge() {
         send(CHALLENGE, 3);
         assertThat(visitor.deadline()).isEqualTo(3 + LifelineVisitor.IDLE_NANOS);
-        visitor.answering(4);
-        assertThat(visitor.deadline()).isEqualTo(4 + LifelineVisitor.TIMEOUT_NANOS);
-        visitor.answered(5);
-        assertThat(visitor.deadline()).isEqualTo(5 + LifelineVisitor.IDLE_NANOS);
+
+        visitor.next(CHALLENGE[0], 5);
+
+        assertThat(visitor.deadline()).isEqualTo(3 + LifelineVisitor.IDLE_NANOS);
     }
 
     /** The end of a silent connection, and then a firewall that refuses new ones, would look like the death of a living holder. */
@@ -86,6 +86,7 @@ class LifelineVisitorTest {
     void between_two_challenges_it_may_be_silent_for_the_longest_lease_on_a_slower_clock() {
         send(CHALLENGE, 0);
 
+        // The listener's clock may be 10 % fast, and the standby's 10 % slow.
         assertThat(visitor.deadline()).isGreaterThan((long) (Lease.MAX.toNanos() * 1.1 / 0.9));
     }
 

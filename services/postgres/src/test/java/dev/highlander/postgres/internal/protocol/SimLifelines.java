@@ -31,7 +31,7 @@ final class SimLifelines {
         CLOSED_BEFORE_THE_CHILD,
         /** The caller's end of a connection is no part of the proof. */
         PROOF_OF_ONE_END,
-        /** A silent connection is closed after exactly one lease, which a caller's slower clock has not yet counted. */
+        /** A silent connection is closed after exactly one lease, while a caller with a slower clock still counts the answer as recent. */
         IDLE_FOR_ONE_LEASE
     }
 
@@ -402,7 +402,7 @@ final class SimLifelines {
         });
     }
 
-    /** As the listener does with a caller whose lease is the longest possible. */
+    /** Closes a silent connection as the real listener does. The simulated lease stands for the longest, which is the worst case. */
     private void hangUpOnceIdle(Line line, SimProcess listener, long challenges) {
         long limit = how.flaw == Flaw.IDLE_FOR_ONE_LEASE ? lease : LifelineVisitor.idleLimit(lease);
         world.byTheClock(Time.plus(listener.local(), limit), 0, listener, () -> {
