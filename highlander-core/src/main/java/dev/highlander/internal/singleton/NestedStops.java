@@ -1,9 +1,10 @@
 package dev.highlander.internal.singleton;
 
 import dev.highlander.time.Agenda;
-import java.util.HashSet;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -14,8 +15,9 @@ import java.util.function.BooleanSupplier;
  * of them waits for another.
  */
 final class NestedStops {
-    private static final Set<Party> LOSING = new HashSet<>();
-    private static final Set<Party> CLOSING = new HashSet<>();
+    // Weak, because a node on a virtual clock can be abandoned in the middle of a stop.
+    private static final Set<Party> LOSING = Collections.newSetFromMap(new WeakHashMap<>());
+    private static final Set<Party> CLOSING = Collections.newSetFromMap(new WeakHashMap<>());
 
     private NestedStops() {}
 

@@ -1,6 +1,7 @@
 package dev.highlander.postgres.internal.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.fail;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -10,8 +11,10 @@ import dev.highlander.explore.Seeds;
 import dev.highlander.lock.Key;
 import dev.highlander.postgres.internal.protocol.SimKeeping.Kept;
 import dev.highlander.postgres.internal.protocol.SimOptions.Beyond;
+import java.lang.ref.WeakReference;
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
@@ -69,6 +72,26 @@ class SimulationTest {
         if (outcome.violation() != null) {
             fail(SimShrinker.shrink(seed, options).account());
         }
+    }
+
+    /** Many processes die in the middle of a stop, so a long search would fill the heap with their worlds. */
+    @Test
+    @Tag("thorough")
+    void a_finished_run_leaves_nothing_in_memory() {
+        List<WeakReference<SimOptions>> runs =
+                LongStream.range(0, 50).mapToObj(SimulationTest::finishedRun).toList();
+
+        await().atMost(1, TimeUnit.MINUTES).until(() -> {
+            System.gc();
+            return runs.stream().allMatch(run -> run.refersTo(null));
+        });
+    }
+
+    /** Each node of the run refers to these options. */
+    private static WeakReference<SimOptions> finishedRun(long seed) {
+        SimOptions options = OPTIONS.takingBack();
+        Simulation.run(seed, options);
+        return new WeakReference<>(options);
     }
 
     @Test
