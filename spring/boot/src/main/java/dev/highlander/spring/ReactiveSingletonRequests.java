@@ -57,8 +57,10 @@ public final class ReactiveSingletonRequests implements ExchangeFilterFunction, 
 
         private Mono<Location> whereItRuns() {
             return await(Location::isRunning, left())
-                    .flatMap(found ->
-                            await(where -> !where.isRunning() || where.address().isPresent(), SingletonRoutes.PAUSE))
+                    .flatMap(found -> await(SingletonRoutes::isSettled, SingletonRoutes.PAUSE)
+                            .flatMap(where -> found.isRunning() && !where.isRunning()
+                                    ? whereItRuns() // the holder has stopped meanwhile
+                                    : Mono.just(where)))
                     .flatMap(where -> SingletonRoutes.isCallable(where)
                             ? Mono.just(where)
                             : Mono.error(new WebClientRequestException(

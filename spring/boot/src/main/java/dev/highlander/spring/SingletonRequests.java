@@ -74,18 +74,22 @@ public final class SingletonRequests implements ClientHttpRequestInterceptor, Au
     }
 
     private Location whereItRuns(Locator locator, long end) throws IOException {
-        await(locator, Location::isRunning, end - System.nanoTime());
-        await(locator, where -> !where.isRunning() || where.address().isPresent(), SingletonRoutes.PAUSE.toNanos());
-        Location where = locator.location();
+        Location found = await(locator, Location::isRunning, end - System.nanoTime());
+        Location where = await(locator, SingletonRoutes::isSettled, SingletonRoutes.PAUSE.toNanos());
+        if (found.isRunning() && !where.isRunning()) {
+            return whereItRuns(locator, end); // the holder has stopped meanwhile
+        }
         if (SingletonRoutes.isCallable(where)) {
             return where;
         }
         throw routes.unreachable(where);
     }
 
-    private static void await(Locator locator, Predicate<Location> wanted, long nanos) throws InterruptedIOException {
+    /** Returns the first location that matches {@code wanted}, or the current location after {@code nanos}. */
+    private static Location await(Locator locator, Predicate<Location> wanted, long nanos)
+            throws InterruptedIOException {
         try {
-            locator.await(wanted, Duration.ofNanos(Math.max(0, nanos)));
+            return locator.await(wanted, Duration.ofNanos(Math.max(0, nanos))).orElseGet(locator::location);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException(

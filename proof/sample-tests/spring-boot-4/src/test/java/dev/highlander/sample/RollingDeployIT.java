@@ -84,7 +84,11 @@ class RollingDeployIT {
                 SampleApplication.class,
                 "sample-" + (instances.size() + 1),
                 url,
-                "--highlander.call-patience=" + TIMEOUT.toSeconds() + "s");
+                "--highlander.call-patience=" + TIMEOUT.toSeconds() + "s",
+                // Tomcat logs nothing while the JVM ends, so an answer must say why it failed. Boot 4 has renamed the
+                // property.
+                "--server.error.include-message=always",
+                "--spring.web.error.include-message=always");
         instances.add(instance);
         instance.awaitHealthy();
         return instance;

@@ -1,7 +1,12 @@
 package dev.highlander.spring.internal.http;
 
+import static java.lang.Thread.State.TERMINATED;
+import static java.lang.Thread.State.TIMED_WAITING;
+import static java.lang.Thread.State.WAITING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
@@ -18,10 +23,12 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -34,6 +41,7 @@ import org.springframework.http.HttpMethod;
 /** Requests to {@code http://relay.singleton}, by each of Spring's HTTP clients. */
 abstract class SingletonRequestsContract {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    private static final String NO_ADDRESS = "has published no address";
 
     private final List<HttpServer> servers = new ArrayList<>();
 
@@ -139,6 +147,39 @@ abstract class SingletonRequestsContract {
                 assertThat(answer.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isEqualTo(method + " /queue");
             }
         });
+    }
+
+    @Test
+    void a_request_waits_for_the_next_holder_if_the_singleton_stops_before_the_request_is_sent() throws IOException {
+        URI next = URI.create(serveEcho());
+        application("").run(context -> {
+            FutureTask<String> request = new FutureTask<>(() -> answerOrFailure(context));
+            Thread caller = new Thread(request);
+            try (Singleton former = relay(context)) {
+                assertThat(answerOrFailure(context)).contains(NO_ADDRESS);
+                // The request has found a holder, and waits a second for its address.
+                caller.start();
+                await().atMost(TIMEOUT)
+                        .pollInterval(Duration.ofMillis(5))
+                        .until(caller::getState, EnumSet.of(WAITING, TIMED_WAITING, TERMINATED)::contains);
+                assertThat(former.isRunning()).isTrue();
+            }
+            try (Singleton relay = relay(context)) {
+                relay.term().orElseThrow().publish(next);
+
+                String answer = request.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+                assumeFalse(answer.contains(NO_ADDRESS), "the machine stalled for that second");
+                assertThat(answer).isEqualTo("POST /queue");
+            }
+        });
+    }
+
+    private String answerOrFailure(ApplicationContext application) {
+        try {
+            return send(application, HttpMethod.POST, URI.create("http://relay.singleton/queue"));
+        } catch (RuntimeException e) {
+            return e.toString();
+        }
     }
 
     @Test

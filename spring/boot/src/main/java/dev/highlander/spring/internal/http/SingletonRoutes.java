@@ -59,6 +59,11 @@ public final class SingletonRoutes implements AutoCloseable {
         return where.isRunning() && where.address().isPresent();
     }
 
+    /** Whether there is no address to wait for, because the singleton has one or does not run. */
+    public static boolean isSettled(Location where) {
+        return !where.isRunning() || where.address().isPresent();
+    }
+
     /** Returns the failure for a request to a singleton that is not callable. */
     public ConnectException unreachable(Location where) {
         if (where.isRunning()) {
