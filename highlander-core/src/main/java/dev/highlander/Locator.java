@@ -12,7 +12,7 @@ import java.util.function.Predicate;
  *
  * <pre>{@code
  * try (Locator relay = highlander.locate("mail-relay")) {
- *     URI address = relay.await(Location::isRunning, Duration.ofSeconds(30))
+ *     URI address = relay.await(where -> where.isRunning() && where.address().isPresent(), Duration.ofSeconds(30))
  *             .flatMap(Location::address)
  *             .orElseThrow();
  * }

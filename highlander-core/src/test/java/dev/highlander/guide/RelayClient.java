@@ -14,7 +14,7 @@ class RelayClient implements AutoCloseable {
     }
 
     URI queue() throws InterruptedException {
-        return relay.await(Location::isRunning, Duration.ofSeconds(30))
+        return relay.await(where -> where.isRunning() && where.address().isPresent(), Duration.ofSeconds(30))
                 .flatMap(Location::address)
                 .orElseThrow(() -> new IllegalStateException("No node runs the mail relay at a known address."))
                 .resolve("/queue");
