@@ -36,8 +36,7 @@ import org.junit.jupiter.api.Timeout;
 class RestartIT {
     private static final String NONE = "none";
     private static final String PRESENT = "present";
-    private static final List<String> RELEASES =
-            List.of("0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0", "0.11.0", "0.12.0");
+    private static final List<String> RELEASES = Version.releasesSince("0.5.0");
 
     /** Many JVMs that start at once would cost the running ones their leases. */
     private static final Semaphore STARTS = new Semaphore(2, true);

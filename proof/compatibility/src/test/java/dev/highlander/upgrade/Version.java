@@ -2,12 +2,14 @@ package dev.highlander.upgrade;
 
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -21,23 +23,12 @@ import java.util.stream.Stream;
  * @param options for the JVM of the command
  */
 public record Version(String name, Path jar, Path spring, List<String> options) {
-    /** The release that tests run beside this version: the latest, unless {@code -Dhighlander.released} names another. */
-    public static final String TESTED = System.getProperty("highlander.released", "0.12.0");
+    /** The commits of the releases, by their numbers, with the latest at the end. */
+    static final Map<String, String> COMMITS = readReleases();
 
-    /** The commits of the releases. */
-    static final Map<String, String> COMMITS = Map.ofEntries(
-            Map.entry("0.1.0", "f2423bb92abdb0ddbb87414d6fc15f91ad19fe82"),
-            Map.entry("0.2.0", "6f850b0b180f8beb0c4c0c17e81476759db92aac"),
-            Map.entry("0.3.0", "4b902873a09a767c894966183ea29205bb9992e2"),
-            Map.entry("0.4.0", "75bcb02fbbeb3778d74d4d7305b42a371994cba2"),
-            Map.entry("0.5.0", "66fbb30c7645f3f39f3784cbe93b573a71387720"),
-            Map.entry("0.6.0", "7fad9fd835d82af091f075aec0f86795ef684871"),
-            Map.entry("0.7.0", "cbd3a928c6b563a9015d6affb932055a451fc45d"),
-            Map.entry("0.8.0", "b2eccc5fc5874e25474e5735e133a464b8e5bdb9"),
-            Map.entry("0.9.0", "bcc438782357f63cc438fa8fe796c0f4d4ed1a35"),
-            Map.entry("0.10.0", "e1087b220eb71057e3aa083b34541e9f3241d5e9"),
-            Map.entry("0.11.0", "ab2caaf5fe16c6c8b6ed986469a10934f2665c67"),
-            Map.entry("0.12.0", "602a12c1b85dfe7c2f96c7063b9398f4ecc9342e"));
+    /** The release that tests run beside this version: the latest, unless {@code -Dhighlander.released} names another. */
+    public static final String TESTED = System.getProperty(
+            "highlander.released", List.copyOf(COMMITS.keySet()).get(COMMITS.size() - 1));
 
     private static final Path JAR = Path.of("highlander-cli", "target", "highlander.jar");
     private static final File NOTHING = new File("/dev/null");
@@ -50,6 +41,24 @@ public record Version(String name, Path jar, Path spring, List<String> options) 
         for (String number : args.length == 0 ? List.of(TESTED) : List.of(args)) {
             released(number);
         }
+    }
+
+    private static Map<String, String> readReleases() {
+        Map<String, String> commits = new LinkedHashMap<>();
+        try {
+            for (String line : Files.readAllLines(repository().resolve("proof/compatibility/releases.txt"))) {
+                String[] words = line.split(" ", 2);
+                commits.put(words[0], words[1]);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return commits;
+    }
+
+    /** The numbers of the release {@code first} and of all later ones. */
+    public static List<String> releasesSince(String first) {
+        return COMMITS.keySet().stream().dropWhile(each -> !each.equals(first)).toList();
     }
 
     /** The version that is being built; this module comes after the command in the build. */
