@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -64,7 +63,7 @@ public final class PgBouncer implements AutoCloseable {
         StringBuilder text = new StringBuilder("[databases]\n");
         text.append("* = host=127.0.0.1 port=").append(server.port());
         text.append(" user=").append(PostgresServer.USER);
-        text.append(" password=").append(password(server)).append("\n[pgbouncer]\n");
+        text.append(" password=").append(server.password()).append("\n[pgbouncer]\n");
         all.forEach(
                 (name, value) -> text.append(name).append(" = ").append(value).append('\n'));
         Path log = directory.resolve("pgbouncer.log");
@@ -82,10 +81,6 @@ public final class PgBouncer implements AutoCloseable {
         } catch (IOException e) {
             throw new PostgresServerException("PgBouncer was not started: " + e.getMessage(), e);
         }
-    }
-
-    private static String password(PostgresServer server) {
-        return URI.create(server.libpqUrl(PostgresServer.USER)).getUserInfo().split(":", 2)[1];
     }
 
     private void awaitListening() throws IOException {

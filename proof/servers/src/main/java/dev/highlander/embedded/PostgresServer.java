@@ -95,6 +95,10 @@ public final class PostgresServer implements LocalServer {
         return "postgres://" + USER + ":" + control.password() + "@" + address(database);
     }
 
+    String password() {
+        return control.password();
+    }
+
     private String address(String database) {
         return "127.0.0.1:" + port() + "/" + URLEncoder.encode(database, UTF_8).replace("+", "%20");
     }
@@ -272,6 +276,21 @@ public final class PostgresServer implements LocalServer {
                 throw new PostgresServerException(this + " does not follow " + primary + ", see " + logFile());
             }
         }
+    }
+
+    /** Makes this standby fall behind. It still receives the log, but replays nothing after this returns. */
+    public void pauseReplay() {
+        execute("SELECT pg_wal_replay_pause()");
+        long deadline = System.nanoTime() + REPLAY_LIMIT.toNanos();
+        while (!query("SELECT pg_get_wal_replay_pause_state()").equals("paused")) {
+            if (System.nanoTime() - deadline > 0) {
+                throw new PostgresServerException(this + " does not pause, see " + logFile());
+            }
+        }
+    }
+
+    public void resumeReplay() {
+        execute("SELECT pg_wal_replay_resume()");
     }
 
     /** The first column of the first row. */

@@ -68,7 +68,12 @@ public final class Programs {
 
     /** Starts a server that dies with this JVM. It gets a thread of its own, because the kernel kills it when the starting thread ends. */
     static Process launch(Path program, List<String> arguments, Path log) {
-        List<String> command = new ArrayList<>(List.of("setpriv", "--pdeathsig", "KILL", program.toString()));
+        return launch(program, arguments, log, "KILL");
+    }
+
+    /** The same for a server that must get another signal than SIGKILL. */
+    static Process launch(Path program, List<String> arguments, Path log, String signal) {
+        List<String> command = new ArrayList<>(List.of("setpriv", "--pdeathsig", signal, program.toString()));
         command.addAll(arguments);
         CompletableFuture<Process> started = new CompletableFuture<>();
         Thread parent = new Thread(

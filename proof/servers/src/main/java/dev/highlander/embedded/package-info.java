@@ -1,6 +1,6 @@
 /**
  * Real servers on this machine for as long as this JVM lives: a Postgres of a chosen major, and whichever of PgBouncer,
- * MariaDB and MySQL are installed. {@link Namespaces} makes a network of several machines on this one.
+ * Pgpool-II, MariaDB and MySQL are installed. {@link Namespaces} makes a network of several machines on this one.
  */
 @NullMarked
 package dev.highlander.embedded;
