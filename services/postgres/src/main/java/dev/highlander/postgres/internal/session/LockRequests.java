@@ -224,11 +224,9 @@ final class LockRequests {
         connection.notifyIfRoom(
                 back.locks().stream().map(lock -> "back " + lock.wire()).toList());
         try {
-            String former = Query.array(back.former(), Integer::longValue);
-            connection
-                    .prepare(Sql.END_FORMER, former, back.locks())
-                    .executeQuery()
-                    .close();
+            for (int former : back.former()) {
+                Query.terminating(connection.plain(), Sql.endFormer(former), back.locks());
+            }
         } catch (SQLException e) {
             Problems.rethrowIfOfConnection(e);
             connection.warn(Problems.formerSessionStays(e));

@@ -13,6 +13,8 @@ import java.util.StringJoiner;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
+import org.postgresql.core.BaseStatement;
+import org.postgresql.core.QueryExecutor;
 import org.postgresql.jdbc.PgConnection;
 import org.postgresql.jdbc.PreferQueryMode;
 import org.postgresql.util.PGobject;
@@ -35,10 +37,7 @@ public final class Query {
      */
     static void keepTogether(Connection connection) throws SQLException {
         connection.setAutoCommit(true);
-        // Some wrappers unwrap only to an interface.
-        PgConnection driver = connection.unwrap(PGConnection.class) instanceof PgConnection own
-                ? own
-                : connection.unwrap(PgConnection.class);
+        PgConnection driver = driverOf(connection);
         if (driver.getPreferQueryMode() != PreferQueryMode.EXTENDED) { // old drivers lack the setter
             driver.getQueryExecutor().setPreferQueryMode(PreferQueryMode.EXTENDED);
         }
@@ -46,6 +45,13 @@ public final class Query {
         if (driver.getPrepareThreshold() < 0) {
             driver.setPrepareThreshold(1);
         }
+    }
+
+    /** Some wrappers unwrap only to an interface. */
+    private static PgConnection driverOf(Connection connection) throws SQLException {
+        return connection.unwrap(PGConnection.class) instanceof PgConnection own
+                ? own
+                : connection.unwrap(PgConnection.class);
     }
 
     /**
@@ -134,6 +140,20 @@ public final class Query {
     public static @Nullable String one(Connection connection, String sql, Object... parameters) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(sql);
                 ResultSet row = set(statement, parameters).executeQuery()) {
+            return row.next() ? row.getString(1) : null;
+        }
+    }
+
+    /**
+     * Like {@link #one}, for a statement that may end another session. Pgpool-II takes such an end for a shutdown of the server, and
+     * begins a failover, unless it has seen the session's number. It looks only at simple queries, and only for a constant. Newer versions
+     * stop looking at the first volatile function, so {@code pg_terminate_backend} must come before all others in {@code sql}.
+     */
+    public static @Nullable String terminating(Connection connection, String sql, Object... parameters)
+            throws SQLException {
+        try (PreparedStatement statement = set(driverOf(connection).prepareStatement(sql), parameters)) {
+            statement.unwrap(BaseStatement.class).executeWithFlags(QueryExecutor.QUERY_EXECUTE_AS_SIMPLE);
+            ResultSet row = statement.getResultSet();
             return row.next() ? row.getString(1) : null;
         }
     }

@@ -108,14 +108,16 @@ public final class Sql {
             + HELD;
 
     /**
-     * Ends this node's earlier sessions that still have one of the locks. The number of a backend is not enough, because a pooler
-     * may have given that backend to another client.
+     * Ends an earlier session of this node if it still has one of the locks. The number of a backend is not enough, because a pooler
+     * may have given that backend to another client. The statement has the form that {@link Query#terminating} needs.
      */
-    static final String END_FORMER = "select " + asLogIn("pg_terminate_backend(a.pid)") + " from pg_stat_activity a"
-            + " where a.pid = any(?::int[]) and a.pid <> pg_backend_pid() and a.datname = current_database()"
-            + " and a.application_name = current_setting('application_name')"
-            + " and a.pid in (select l.pid from pg_locks l where l.locktype = 'advisory' and l.granted"
-            + " and (l.classid, l.objid, l.objsubid) in (select k.a::oid, k.b::oid, k.s from " + LOCKS + "))";
+    static String endFormer(int backend) {
+        return "select pg_terminate_backend(" + backend + ") from pg_stat_activity a where " + asLogIn("true")
+                + " and a.pid = " + backend + " and a.pid <> pg_backend_pid() and a.datname = current_database()"
+                + " and a.application_name = current_setting('application_name')"
+                + " and a.pid in (select l.pid from pg_locks l where l.locktype = 'advisory' and l.granted"
+                + " and (l.classid, l.objid, l.objsubid) in (select k.a::oid, k.b::oid, k.s from " + LOCKS + "))";
+    }
 
     /**
      * Evaluates {@code expression} as the role that has logged in. After {@code alter role app set role = owner}, the current role
