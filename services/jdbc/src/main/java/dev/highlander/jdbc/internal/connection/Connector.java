@@ -2,6 +2,7 @@ package dev.highlander.jdbc.internal.connection;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Properties;
 
 /** Makes connections that belong to Highlander alone until they are closed. */
 public interface Connector {
@@ -12,6 +13,9 @@ public interface Connector {
     default boolean borrows() {
         return false;
     }
+
+    /** The properties that the driver gets beside the URL, as far as they are known. */
+    Properties driverProperties();
 
     /** Describes the database for messages, without a password. */
     String where();

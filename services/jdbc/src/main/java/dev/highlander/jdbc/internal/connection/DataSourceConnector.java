@@ -6,6 +6,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Properties;
 import javax.sql.DataSource;
 
 /**
@@ -46,6 +47,13 @@ public final class DataSourceConnector implements Connector {
     @Override
     public boolean borrows() {
         return besideThePool().isEmpty();
+    }
+
+    @Override
+    public Properties driverProperties() {
+        return besideThePool()
+                .map(UrlConnector::driverProperties)
+                .orElseGet(() -> PoolSettings.driverPropertiesOf(source));
     }
 
     @Override

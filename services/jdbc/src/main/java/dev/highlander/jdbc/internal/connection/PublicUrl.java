@@ -1,10 +1,14 @@
 package dev.highlander.jdbc.internal.connection;
 
+import dev.highlander.internal.shared.CloudSqlInstance;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 
 /** The part of a JDBC URL that people may see: driver, hosts and database. Each driver has other places for secrets. */
 public final class PublicUrl {
@@ -45,12 +49,35 @@ public final class PublicUrl {
         return login < 0 ? address : driver + address.substring(login + 1);
     }
 
-    /** Whether two URLs name the same hosts and database. Highlander adds the default port to a URL of Postgres, and a pool does not. */
-    public static boolean isSame(String one, String other) {
-        return comparable(one).equals(comparable(other));
+    /**
+     * Whether a connection with {@code url} leads to the server and the database of the locks.
+     *
+     * @param pool the source of that connection, if it is known. Its getters may wait for the server. A pool that it wraps is not read,
+     *     because a router may have taken the connection from another one
+     */
+    public static boolean isSame(String urlOfLocks, String url, @Nullable DataSource pool) {
+        if (pool == null || CloudSqlInstance.in(urlOfLocks).isEmpty()) {
+            return isSame(urlOfLocks, url);
+        }
+        return isSame(urlOfLocks, CloudSqlInstance.addTo(url, PoolSettings.driverPropertiesOf(pool)));
     }
 
-    private static String comparable(String url) {
+    /** Whether two URLs name the same hosts and database. If both have a {@link CloudSqlInstance}, it counts instead of the hosts. */
+    public static boolean isSame(String one, String other) {
+        Optional<String> instance = CloudSqlInstance.in(one);
+        Optional<String> otherInstance = CloudSqlInstance.in(other);
+        if (instance.isEmpty() || otherInstance.isEmpty()) {
+            return withoutDefaultPort(one).equals(withoutDefaultPort(other));
+        }
+        return instance.equals(otherInstance) && withoutHosts(one).equals(withoutHosts(other));
+    }
+
+    private static String withoutHosts(String url) {
+        return of(url).replaceFirst("//[^/]*/?", "");
+    }
+
+    /** Highlander adds the default port to a URL of Postgres, and a pool does not. */
+    private static String withoutDefaultPort(String url) {
         return POSTGRES_PORT.matcher(of(url)).replaceAll("");
     }
 

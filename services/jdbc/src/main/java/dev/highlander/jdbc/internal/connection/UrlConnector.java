@@ -95,6 +95,11 @@ public final class UrlConnector implements Connector {
     }
 
     @Override
+    public Properties driverProperties() {
+        return (Properties) properties.clone();
+    }
+
+    @Override
     public String where() {
         return PublicUrl.of(url);
     }

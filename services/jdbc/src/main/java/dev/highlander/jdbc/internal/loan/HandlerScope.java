@@ -80,8 +80,10 @@ public final class HandlerScope extends Scope {
         List<Loan> present = List.copyOf(loans);
         return () -> present.stream()
                 .filter(loan -> !loan.endIfClosed())
-                .flatMap(loan -> Optional.ofNullable(loan.source()).flatMap(PoolSettings::urlOf).stream())
-                .anyMatch(own -> PublicUrl.isSame(own, url));
+                .flatMap(loan -> Optional.ofNullable(loan.source()).stream())
+                .anyMatch(pool -> PoolSettings.urlOf(pool)
+                        .filter(own -> PublicUrl.isSame(url, own, pool))
+                        .isPresent());
     }
 
     /** Aborts the connections, and ends a wait for one. Call this once the owner refuses connections. */

@@ -176,7 +176,7 @@ public final class TaskScope extends Scope {
 
     private void awaitLateAnswer(TiedConnection connection, Call call) {
         if (urlOfLocks != null
-                && PublicUrl.isSame(urlOfLocks, connection.url())
+                && PublicUrl.isSame(urlOfLocks, connection.url(), connection.loan.source())
                 // A call in place ends only by an abort, which this driver must not send to a new server.
                 && (connection.route.mayDetach() || !Abort.killsBySessionNumber(connection.handle))) {
             CallSession session = new CallSession(reserver, connection, call);

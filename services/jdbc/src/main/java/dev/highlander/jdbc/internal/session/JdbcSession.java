@@ -1,11 +1,11 @@
 package dev.highlander.jdbc.internal.session;
 
+import dev.highlander.internal.shared.CloudSqlInstance;
 import dev.highlander.internal.shared.LockScope;
 import dev.highlander.internal.shared.ServerHistory;
 import dev.highlander.internal.thread.WrongThread;
 import dev.highlander.jdbc.internal.connection.Connector;
 import dev.highlander.jdbc.internal.connection.LogIns;
-import dev.highlander.jdbc.internal.connection.PublicUrl;
 import dev.highlander.jdbc.internal.protocol.Action;
 import dev.highlander.jdbc.internal.protocol.Event;
 import dev.highlander.jdbc.internal.protocol.Reply;
@@ -215,7 +215,7 @@ public final class JdbcSession {
     }
 
     private void connectedTo(String url) {
-        jdbcUrl = Optional.of(PublicUrl.of(url));
+        jdbcUrl = Optional.of(CloudSqlInstance.addTo(url, connector.driverProperties()));
         lifelines.connected(url);
     }
 

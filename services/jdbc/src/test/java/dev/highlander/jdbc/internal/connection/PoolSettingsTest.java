@@ -11,6 +11,7 @@ import java.util.Map;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** No test here opens a connection. */
@@ -28,6 +29,31 @@ final class PoolSettingsTest {
             if (pool instanceof AutoCloseable closeable) {
                 closeable.close();
             }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            localhost:5432/app?cloudSqlInstance=p%3Ar%3Amain | /app?user=u&cloudSqlInstance=p:r:main | ''       | true
+            localhost:5432/app?cloudSqlInstance=p:r:main     | /app                                  | p:r:main | true
+            localhost:5432/app?cloudSqlInstance=p:r:main     | /app?cloudSqlInstance=p:r:copy        | p:r:main | false
+            localhost:5432/app?cloudSqlInstance=p:r:main     | /other                                | p:r:main | false
+            localhost:5432/app?cloudSqlInstance=p:r:main     | /app                                  | ''       | false
+            google:5432/app?cloudSqlInstance=p:r:main        | google/app?cloudSqlInstance=p:r:copy  | ''       | false
+            google:5432/app?cloudSqlInstance=p:r:main        | google/app                            | p:r:copy | false
+            google:5432/app?cloudSqlInstance=p:r:main        | google/app                            | ''       | true
+            google:5432/app?cloudSqlInstance=p:r:main        | google/app?cloudSqlInstance=%         | ''       | true
+            google:5432/app                                  | google/app                            | p:r:copy | true
+            """)
+    void instances_of_cloud_sql_count_instead_of_the_hosts_if_both_are_known(
+            String ofLocks, String ofPool, String property, boolean isSame) {
+        try (HikariDataSource pool = new HikariDataSource()) {
+            if (!property.isEmpty()) {
+                pool.addDataSourceProperty("cloudSqlInstance", property);
+            }
+
+            assertThat(PublicUrl.isSame("jdbc:postgresql://" + ofLocks, "jdbc:postgresql://" + ofPool, pool))
+                    .isEqualTo(isSame);
         }
     }
 

@@ -6,6 +6,7 @@ import dev.highlander.postgres.internal.url.PoolSetup;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.concurrent.Callable;
 import java.util.function.LongSupplier;
 import org.postgresql.PGConnection;
@@ -43,6 +44,11 @@ public interface Connector {
 
     /** The address of the server, without secrets. */
     String where();
+
+    /** The properties that the driver gets beside the URL, as far as they are known. */
+    default Properties driverProperties() {
+        return new Properties();
+    }
 
     /** The role and search path that the application's pool sets. The connections of this connector lack them. */
     default PoolSetup pool() {

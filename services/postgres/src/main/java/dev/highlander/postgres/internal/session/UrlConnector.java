@@ -225,6 +225,13 @@ public final class UrlConnector implements Connector {
     }
 
     @Override
+    public Properties driverProperties() {
+        Properties all = url.properties();
+        all.putAll(more);
+        return all;
+    }
+
+    @Override
     public PoolSetup pool() {
         return pool;
     }
