@@ -93,6 +93,10 @@ public class ResumePoint {
         } else if (hadLongerInitialDelay(record, now)) {
             record = record.withDue(instanceDelay.applies() ? firstTick(record, now, now) : ticks.after(now))
                     .withRetryAt(NEVER);
+        } else if (instanceDelay.mayBePostponed(record)) {
+            record = complete
+                    ? withoutEarlierWait(record, found.stored(), now)
+                    : withoutTickTakenBack(record, found.stored(), now, actions);
         }
         record = byThisClock(record, now, actions);
         if (former != NEVER) {
@@ -110,7 +114,7 @@ public class ResumePoint {
             record = withoutPausedTicks(record, true, actions);
         }
         if (!term.spec().runsLateTicks()) {
-            Outcome outcome = instanceDelay.displacesTicks(record, now) ? Outcome.SKIPPED : Outcome.MISSED;
+            Outcome outcome = instanceDelay.displacesTicks(now) ? Outcome.SKIPPED : Outcome.MISSED;
             record = term.pass(record, earlier, outcome, "the job runs no late ticks", actions);
         }
         return instanceDelay.postpone(record, now, actions).by(term.token(), Ending.OPEN, term.schedule());
@@ -124,6 +128,29 @@ public class ResumePoint {
         RunRecord lost = Entries.lost(open);
         actions.add(new JobAction.Account(lost));
         return record.withOpenAs(lost).withRetryAt(open.byHand() ? record.retryAt() : term.retryAt(lost, now));
+    }
+
+    /**
+     * Takes back a tick and a retry that wait for the initial delay of an earlier holder. Without a store, the next holder may not hear of
+     * that, and begin the postponed tick again. So a tick is then taken back only by a whole period or more, which makes it another tick.
+     */
+    JobRecord withoutEarlierWait(JobRecord record, boolean stored, long now) {
+        long tick = Math.max(now, instanceDelay.originalTick(record, now));
+        long retry = Math.max(now, instanceDelay.originalRetry(record, now));
+        boolean isTakenBack = stored ? tick < record.due() : ticks.after(tick) <= record.due();
+        JobRecord next = isTakenBack ? record.withDue(tick) : record;
+        return record.retryAt() == NEVER ? next : next.withRetryAt(Math.min(record.retryAt(), retry));
+    }
+
+    /** A term whose writes the store has lost may have taken the postponed tick back, and begun it. */
+    JobRecord withoutTickTakenBack(JobRecord record, boolean stored, long now, List<JobAction> actions) {
+        long original = instanceDelay.originalTick(record, now);
+        boolean mayHaveBegun = stored && term.previous().orElse(-1) != record.term() && original < term.since();
+        boolean isSameTick = term.since() <= record.due() && record.due() < ticks.after(now);
+        return mayHaveBegun && isSameTick
+                ? term.account(record, Ticks.Span.of(original), Outcome.UNKNOWN, NO_RECORD, actions)
+                        .withDue(ticks.after(record.due()))
+                : record;
     }
 
     /** Only a holder that stops for a pause records it. If the key had none, this node must have seen the pause itself. */

@@ -17,6 +17,7 @@ import dev.highlander.job.RunRecord.Outcome;
 import dev.highlander.job.Schedule.Kind;
 import dev.highlander.lock.Messages;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -54,6 +55,10 @@ final class JobJudge {
         final Set<Try> stopped = new HashSet<>();
         /** The entries of the records for each tick, also after it has left their history. */
         final NavigableMap<Long, Outcome> accounts = new TreeMap<>();
+        /** The next ticks of all records that were read. */
+        final NavigableSet<Long> planned = new TreeSet<>();
+        /** The planned ticks that have begun, at their time or less than a period before it. */
+        final Set<Long> begunAsPlanned = new HashSet<>();
 
         long lastBegin;
         JobRecord stored;
@@ -95,6 +100,9 @@ final class JobJudge {
         if (run.byHand()) {
             return;
         }
+        if (sim.mode.hasInitialDelay()) {
+            checkDelays(job, run, term);
+        }
         begins(job, Try.of(run));
         check(run.attempt() <= job.spec.retries() + 1, job, "is tried too often", tick);
         check(!of(job).stopped.contains(new Try(tick, run.attempt() - 1, false)), job, "retries a stopped run", tick);
@@ -102,12 +110,28 @@ final class JobJudge {
             check(tick <= term.node.clock(), job, "begins early", tick);
             check(job.spec.runsLateTicks() || tick >= term.since, job, "runs a late tick against its setting", tick);
             long waited = Math.max(tick, freeSinceByGroup.getOrDefault(job.group(), 0L));
-            long unnoticed =
-                    !sim.mode.hasFaults() ? 0 : sim.mode == Mode.SKEWED_CLOCKS ? 3 * JobSim.SKEW : JobSim.LEASE;
+            long unnoticed = !sim.mode.hasFaults() ? 0 : sim.mode.hasSkew() ? 3 * JobSim.SKEW : JobSim.LEASE;
             long limit = Math.max(JobSim.LATE, job.spec.catchUp().toMillis()) + unnoticed;
             boolean wasPaused = sim.pause.since() <= tick && tick <= sim.pause.until();
             check(job.is(Kind.DELAY) || !wasPaused, job, "runs a tick of a pause", tick);
             check(job.is(Kind.DELAY) || staysOwed(job) || sim.now - waited <= limit, job, "begins too late", tick);
+        }
+    }
+
+    private void checkDelays(Job job, RunRecord run, SimulatedTerm term) {
+        long tick = run.tick().toEpochMilli();
+        Facts known = of(job);
+        check(term.node.clock() >= term.node.opened + JobSim.INITIAL_DELAY, job, "ignores its initial delay", tick);
+        if (run.attempt() > 1) {
+            long pause = job.spec.retryPause().toMillis() - 2 * JobSim.SKEW;
+            check(sim.now - known.lastBegin >= pause, job, "retries before its pause", tick);
+            return;
+        }
+        Set<Long> sameTick = known.planned.subSet(tick, job.after(tick));
+        check(Collections.disjoint(sameTick, known.begunAsPlanned), job, "begins a postponed tick twice", tick);
+        known.begunAsPlanned.addAll(sameTick);
+        if (sim.mode == Mode.DEPLOYMENTS && !known.begun.isEmpty()) { // a lost record may shift the schedule
+            check(tick >= job.after(known.begun.last()), job, "begins before its original time", tick);
         }
     }
 
@@ -186,6 +210,7 @@ final class JobJudge {
                 && record.open().equals(meant.open())
                 && meant.history().containsAll(history);
         check(survives, job, "has a record that changes on its way through a text", sim.now);
+        of(job).planned.add(record.due());
         return Optional.of(record);
     }
 
@@ -207,7 +232,7 @@ final class JobJudge {
             checkRetry(job, of(job).stored, record);
             of(job).stored = record;
         }
-        if (sim.mode != Mode.WRONG_CLOCKS && sim.mode != Mode.DUMPS) {
+        if (sim.mode != Mode.WRONG_CLOCKS && !sim.mode.hasDumps()) {
             account(job, record);
         }
     }
@@ -264,7 +289,8 @@ final class JobJudge {
                         "has a tick as " + outcome + " that began",
                         tick);
                 Long next = known.accounts.higherKey(tick);
-                boolean isNext = next == null || job.is(Kind.DELAY) || next == job.after(tick);
+                boolean mayMove = job.is(Kind.DELAY) || sim.mode.hasInitialDelay();
+                boolean isNext = next == null || mayMove || next == job.after(tick);
                 check(isNext, job, "has no account of the tick after", tick);
             });
         }

@@ -47,6 +47,11 @@ enum JobMutants implements JobSim.Parts {
     KNOWS_ONLY_THE_PAUSE_OF_A_HOLDER(Mode.STORE, "of a pause"),
     TRUSTS_A_DUMP(Mode.DUMPS, ""),
     TAKES_AN_OLD_RECORD_FOR_A_NEW_ONE(Mode.DUMPS, ""),
+    TAKES_A_TICK_BACK_TO_NOW(Mode.DEPLOYMENTS, "before its original time"),
+    TAKES_A_RETRY_BACK_TO_NOW(Mode.DEPLOYMENTS, "before its pause"),
+    TAKES_ANY_TICK_BACK_WITHOUT_A_STORE(Mode.DEPLOYMENTS_WITHOUT_STORE, "postponed tick twice"),
+    TAKES_A_TICK_BACK_FROM_A_DUMP(Mode.DEPLOYMENTS_WITH_DUMPS, "postponed tick twice"),
+    TRUSTS_THE_POSTPONED_TICK_OF_A_DUMP(Mode.DEPLOYMENTS_WITH_DUMPS, "postponed tick twice"),
     FORGETS_THE_WAIT_AT_A_STOP(Mode.ORDERLY, "loses a tick"),
     SKIPS_FOR_A_RUN_THAT_HAS_WAITED(Mode.BY_HAND, "loses a tick"),
     DROPS_TICKS_IN_SILENCE(Mode.STORE, "no account"),
@@ -236,6 +241,27 @@ enum JobMutants implements JobSim.Parts {
                     complete,
                     now,
                     actions);
+        }
+
+        @Override
+        JobRecord withoutEarlierWait(JobRecord record, boolean stored, long now) {
+            JobRecord right =
+                    super.withoutEarlierWait(record, stored || mistake == TAKES_ANY_TICK_BACK_WITHOUT_A_STORE, now);
+            if (mistake == TAKES_A_TICK_BACK_TO_NOW && right.due() < record.due()) {
+                return right.withDue(now);
+            }
+            return mistake == TAKES_A_RETRY_BACK_TO_NOW && right.retryAt() < record.retryAt()
+                    ? right.withRetryAt(now)
+                    : right;
+        }
+
+        @Override
+        JobRecord withoutTickTakenBack(JobRecord record, boolean stored, long now, List<JobAction> actions) {
+            return switch (mistake) {
+                case TAKES_A_TICK_BACK_FROM_A_DUMP -> withoutEarlierWait(record, stored, now);
+                case TRUSTS_THE_POSTPONED_TICK_OF_A_DUMP -> record;
+                default -> super.withoutTickTakenBack(record, stored, now, actions);
+            };
         }
 
         @Override

@@ -5,11 +5,13 @@ import dev.highlander.internal.job.record.Ticks;
 import dev.highlander.internal.shared.Stamp;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.JobSpec.Overlap;
+import dev.highlander.job.JobTask;
 import dev.highlander.job.Schedule;
 import dev.highlander.job.Schedule.Kind;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -30,6 +32,7 @@ final class JobSim {
     static final long GRACE = 10 * SECOND;
     static final long LATE = GRACE + 15 * SECOND;
     static final long SKEW = 10 * SECOND;
+    static final long INITIAL_DELAY = 60 * SECOND;
 
     private static final long START = Instant.parse("2026-01-01T00:00:00.500Z").toEpochMilli();
     static final long CALM = START + 600 * SECOND;
@@ -60,6 +63,12 @@ final class JobSim {
          * the hold.
          */
         CROWDED,
+        /** As {@link #SKEWED_CLOCKS}, and each new node waits for an initial delay. Some nodes are of 0.13.0, and take no tick back. */
+        DEPLOYMENTS,
+        /** The same nodes, as in {@link #NO_STORE}. */
+        DEPLOYMENTS_WITHOUT_STORE,
+        /** As {@link #DUMPS}, and each new node waits for an initial delay. */
+        DEPLOYMENTS_WITH_DUMPS,
         /** Only orderly stops. */
         ORDERLY,
         ORDERLY_WITHOUT_STORE,
@@ -67,7 +76,19 @@ final class JobSim {
         BY_HAND;
 
         boolean hasStore() {
-            return this != NO_STORE && this != ORDERLY_WITHOUT_STORE;
+            return this != NO_STORE && this != ORDERLY_WITHOUT_STORE && this != DEPLOYMENTS_WITHOUT_STORE;
+        }
+
+        boolean hasDumps() {
+            return this == DUMPS || this == DEPLOYMENTS_WITH_DUMPS;
+        }
+
+        boolean hasSkew() {
+            return this == SKEWED_CLOCKS || this == DEPLOYMENTS;
+        }
+
+        boolean hasInitialDelay() {
+            return this == DEPLOYMENTS || this == DEPLOYMENTS_WITHOUT_STORE || this == DEPLOYMENTS_WITH_DUMPS;
         }
 
         boolean hasFaults() {
@@ -140,8 +161,16 @@ final class JobSim {
         final Map<Job, JobRecord> remembered = new HashMap<>();
         SimulatedTerm term;
         long frozenUntil;
-        private long offset = mode == Mode.SKEWED_CLOCKS ? between(-SKEW, SKEW) : 0;
+        private long offset = mode.hasSkew() ? between(-SKEW, SKEW) : 0;
         private boolean isDead;
+        private final boolean takesNoTickBack = mode.hasInitialDelay() && !mode.hasDumps() && chance(25);
+        final long opened = clock();
+
+        JobMachine machine(JobTerm term) {
+            return takesNoTickBack
+                    ? new JobMachine(term, new KeepsEarlierWait(term), new Backlog(term))
+                    : parts.machine(term);
+        }
 
         long clock() {
             return now + offset;
@@ -186,6 +215,23 @@ final class JobSim {
         }
     }
 
+    /** The takeover of 0.13.0. */
+    private static final class KeepsEarlierWait extends ResumePoint {
+        KeepsEarlierWait(JobTerm term) {
+            super(term);
+        }
+
+        @Override
+        JobRecord withoutEarlierWait(JobRecord record, boolean stored, long now) {
+            return record;
+        }
+
+        @Override
+        JobRecord withoutTickTakenBack(JobRecord record, boolean stored, long now, List<JobAction> actions) {
+            return record;
+        }
+    }
+
     private record Event(long at, long number, Runnable work) {}
 
     final Mode mode;
@@ -208,6 +254,7 @@ final class JobSim {
     private SimulatedTerm holder;
     private long storeDownUntil;
     private long textsLostUntil;
+    private long rolledBackUntil;
 
     JobSim(Mode mode, long seed, Parts parts) {
         this.mode = mode;
@@ -216,7 +263,7 @@ final class JobSim {
         this.random = new SplittableRandom(seed);
         this.judge = new JobJudge(this);
         for (int i = 0; i < 3; i++) {
-            jobs.add(job("job-" + i, i == 0 ? between(0, 1) : between(0, 4)));
+            jobs.add(mode.hasInitialDelay() ? delayedJob(i) : job("job-" + i, i == 0 ? between(0, 1) : between(0, 4)));
             nodes.add(new Node());
         }
         while (mode == Mode.CROWDED && jobs.size() < 2 * JobQueue.WIDTH) {
@@ -246,6 +293,17 @@ final class JobSim {
         spec = chance(20) ? spec.catchUp(Duration.ofSeconds(50)) : spec;
         spec = mode.hasFaults() && chance(10) ? spec.withoutLateTicks() : spec;
         spec = mode == Mode.LEDGER && kind < 2 ? spec.formerId(name) : spec;
+        return new Job(spec, chance(50) ? SECOND : 25 * SECOND);
+    }
+
+    /** The initial delay displaces several ticks of the first job, and only postpones those of the others. */
+    private Job delayedJob(int number) {
+        Duration period = Duration.ofSeconds(number == 0 ? 7 : 70 * number);
+        Schedule schedule = chance(60) ? Schedule.fixedRate(period) : Schedule.fixedDelay(period);
+        JobTask task = (JobTask & InstanceDelay.Marker) run -> {};
+        JobSpec spec = JobSpec.of("job-" + number, schedule.initialDelay(Duration.ofMillis(INITIAL_DELAY)), task);
+        spec = chance(50) ? spec.retries(2, Duration.ofSeconds(40)) : spec;
+        spec = chance(10) ? spec.withoutLateTicks() : spec;
         return new Job(spec, chance(50) ? SECOND : 25 * SECOND);
     }
 
@@ -360,7 +418,10 @@ final class JobSim {
             }
             return;
         }
-        if (mode == Mode.DUMPS && chance(60)) {
+        if (mode.hasInitialDelay() && chance(50)) {
+            return; // some nodes must outlive their initial delay
+        }
+        if (mode.hasDumps() && chance(60)) {
             dumpOrRestart(term);
             if (chance(50)) {
                 return;
@@ -390,15 +451,44 @@ final class JobSim {
 
     private void dumpOrRestart(SimulatedTerm term) {
         if (chance(30) || jobs.stream().anyMatch(job -> job.dump.record() == null)) {
-            jobs.forEach(job -> job.dump = job.stored);
-            return;
+            dump();
+        } else {
+            restartFromDump(term);
         }
+    }
+
+    private void dump() {
+        jobs.forEach(job -> job.dump = job.stored);
+    }
+
+    private void restartFromDump(SimulatedTerm term) {
         restarts++;
         for (Job job : jobs) {
             job.stored = job.dump;
             job.isRestored = true;
         }
         term.node.after(between(1, 2 * SECOND), term::doubtStore);
+    }
+
+    /** Takes a new node away during its wait. Then its successor may crash, and its texts and the store's writes since then get lost. */
+    private void rollBack(SimulatedTerm term) {
+        if (term != holder || !isStormy() || now < term.node.frozenUntil) {
+            return;
+        }
+        term.stop(false);
+        rolledBackUntil = now + 30 * SECOND;
+        if (chance(70)) {
+            dump();
+            after(SECOND / 10, () -> textsLostUntil = now + 5 * SECOND);
+            after(4 * SECOND, () -> {
+                if (holder != null) {
+                    if (mode.hasDumps()) {
+                        restartFromDump(holder);
+                    }
+                    crash(holder.node);
+                }
+            });
+        }
     }
 
     private void setClock(Node node, long offset) {
@@ -472,9 +562,16 @@ final class JobSim {
         }
     }
 
+    /** After a rollback, the key prefers the oldest node, because only one that is past its initial delay takes a tick back. */
+    private Node nextHolder() {
+        return now < rolledBackUntil && chance(90)
+                ? Collections.min(nodes, Comparator.comparingLong(each -> each.opened))
+                : nodes.get((int) between(0, 2));
+    }
+
     private void grantAfter(long millis) {
         after(millis, () -> {
-            Node node = nodes.get((int) between(0, 2));
+            Node node = nextHolder();
             boolean hasOldNodes = mode == Mode.OLD_NODES || mode == Mode.LEDGER;
             if (node.term != null || now < node.frozenUntil) {
                 grantAfter(100);
@@ -486,6 +583,10 @@ final class JobSim {
                 holder = new SimulatedTerm(this, node, ++token, previous);
                 node.term = holder;
                 holder.wake();
+                if (mode.hasInitialDelay() && node.clock() < node.opened + INITIAL_DELAY && chance(80)) {
+                    SimulatedTerm waiting = holder;
+                    after(between(2 * SECOND, 30 * SECOND), () -> rollBack(waiting));
+                }
             }
         });
     }

@@ -56,9 +56,9 @@ final class SimulatedTerm {
                     JobSim.LEASE,
                     SECOND,
                     NEVER,
-                    since,
+                    node.opened,
                     sim.pause);
-            runners.add(new Runner(job, sim.parts.machine(term)));
+            runners.add(new Runner(job, node.machine(term)));
         }
     }
 
