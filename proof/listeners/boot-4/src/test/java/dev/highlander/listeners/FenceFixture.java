@@ -215,7 +215,6 @@ abstract class FenceFixture {
     DataSource pool(Class<? extends DataSource> type, String at) {
         DataSource pool = DataSourceBuilder.create().type(type).url(at).build();
         if (pool instanceof org.apache.tomcat.jdbc.pool.DataSource tomcat) {
-            tomcat.setInitialSize(0);
             opened.push(() -> tomcat.close(true));
         } else if (pool instanceof AutoCloseable closeable) {
             opened.push(closeable);

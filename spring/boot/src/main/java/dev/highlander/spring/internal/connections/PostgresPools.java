@@ -25,9 +25,12 @@ import org.springframework.util.ReflectionUtils;
 final class PostgresPools {
     private static final System.Logger LOG = System.getLogger("dev.highlander.spring");
 
-    /** Of Tomcat's pool, DBCP and c3p0. Most of their other counters would start the pool. */
-    private static final List<String> COUNTERS =
-            List.of("getPoolSize", "getNumIdle", "getNumActive", "getNumUserPools");
+    /**
+     * The counters that show whether Tomcat's pool, c3p0 or DBCP has started. A pool is asked only for the first group that it has, because
+     * its other counters may start it, as Tomcat's {@code getNumIdle} does.
+     */
+    private static final List<List<String>> COUNTERS =
+            List.of(List.of("getPoolSize"), List.of("getNumUserPools"), List.of("getNumIdle", "getNumActive"));
 
     private static final boolean HAS_SPRING_JDBC = ClassUtils.isPresent(
             "org.springframework.jdbc.datasource.SmartDataSource", PostgresPools.class.getClassLoader());
@@ -99,9 +102,15 @@ final class PostgresPools {
     }
 
     private static boolean hasStarted(DataSource pool) {
-        return Getters.LENIENT.value(pool, "isRunning") instanceof Boolean ofHikari
-                ? ofHikari
-                : COUNTERS.stream()
+        if (Getters.LENIENT.value(pool, "isRunning") instanceof Boolean ofHikari) {
+            return ofHikari;
+        }
+        for (List<String> group : COUNTERS) {
+            if (Getters.LENIENT.value(pool, group.get(0)) instanceof Integer) {
+                return group.stream()
                         .anyMatch(getter -> Getters.LENIENT.value(pool, getter) instanceof Integer count && count > 0);
+            }
+        }
+        return false;
     }
 }
