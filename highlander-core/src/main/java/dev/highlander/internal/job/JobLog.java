@@ -1,5 +1,6 @@
 package dev.highlander.internal.job;
 
+import dev.highlander.NotHeldException;
 import dev.highlander.internal.job.record.FailedRuns;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.schedule.InstanceDelay;
@@ -12,6 +13,7 @@ import dev.highlander.job.RunRecord;
 import dev.highlander.job.Schedule;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Key;
+import dev.highlander.supervisor.CommandFailedException;
 import dev.highlander.time.DurationText;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -91,7 +93,8 @@ public final class JobLog {
         warn(job, "is interrupted in " + ticks(run) + ", because " + run.detail() + ".");
     }
 
-    static void account(String job, RunRecord entry, JobSpec spec) {
+    /** {@code thrown} is the error with which the entry's run has ended on this node, if any. */
+    static void account(String job, RunRecord entry, JobSpec spec, @Nullable Throwable thrown) {
         String ticks = ticks(entry);
         switch (entry.outcome()) {
             case RUNNING, SUCCEEDED, FAILED -> // the run's own thread has logged its error
@@ -103,7 +106,11 @@ public final class JobLog {
                                 + DurationText.of(spec.timeLimit().orElse(Duration.ZERO))
                                 + ". The job does not run again until that run has ended.");
             case LOST ->
-                warn(job, "has not finished " + ticks + " on " + entry.node() + ", because " + entry.detail() + ".");
+                log(
+                        Level.WARNING,
+                        job,
+                        "has not finished " + ticks + " on " + entry.node() + ", because " + entry.detail() + ".",
+                        isOnlyItsStop(thrown) ? null : thrown);
             case SKIPPED -> warn(job, "skips " + ticks + ", because " + entry.detail() + ".");
             case MISSED -> warn(job, "has missed " + ticks + ", because " + entry.detail() + ".");
             case UNKNOWN ->
@@ -112,6 +119,14 @@ public final class JobLog {
                         "does not run " + ticks + ", because another node may already have done so (" + entry.detail()
                                 + ").");
         }
+    }
+
+    /** An agent has logged how its command has ended, so that needs no stack trace either. */
+    private static boolean isOnlyItsStop(@Nullable Throwable thrown) {
+        return thrown instanceof InterruptedException
+                || thrown instanceof NotHeldException
+                || thrown instanceof CutShortException
+                || thrown instanceof CommandFailedException;
     }
 
     static void leftOut(String job, long skipped, long missed, RunRecord latest) {

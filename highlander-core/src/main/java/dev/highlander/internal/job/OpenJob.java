@@ -521,7 +521,9 @@ public final class OpenJob {
             onFailure.run();
         }
         if (!leftOut.summarizes(entry)) {
-            JobLog.account(label(), entry, spec);
+            Optional<Failure> own = Optional.ofNullable(failure)
+                    .filter(last -> RunId.of(last.run).equals(RunId.of(entry)));
+            JobLog.account(label(), entry, spec, own.map(Failure::thrown).orElse(null));
         }
     }
 

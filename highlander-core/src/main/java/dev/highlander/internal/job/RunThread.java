@@ -132,7 +132,7 @@ final class RunThread implements Run, CommandRun {
         }
     }
 
-    /** An error after an interrupt is only its echo, and the interrupt has its own line in the log. */
+    /** An error after an interrupt gets no line of its own. The warning that the run has not finished carries it. */
     private void report(Throwable failure, boolean isEcho) {
         JobSpec spec = job.spec();
         job.failed(entry, failure);

@@ -10,12 +10,17 @@ import java.util.logging.SimpleFormatter;
 /** What is logged by {@link System.Logger} while this is open. */
 public final class Log implements AutoCloseable {
     private final List<String> lines = new CopyOnWriteArrayList<>();
+    private final List<String> withErrors = new CopyOnWriteArrayList<>();
     private final Logger logger;
     private final Handler handler = new Handler() {
         @Override
         public void publish(LogRecord line) {
             synchronized (lines) {
-                lines.add(new SimpleFormatter().formatMessage(line));
+                String text = new SimpleFormatter().formatMessage(line);
+                if (line.getThrown() != null) {
+                    withErrors.add(text + " " + line.getThrown());
+                }
+                lines.add(text);
                 lines.notifyAll();
             }
         }
@@ -38,6 +43,11 @@ public final class Log implements AutoCloseable {
 
     public List<String> all() {
         return lines;
+    }
+
+    /** The lines that carry an exception, each followed by it. */
+    public List<String> withErrors() {
+        return withErrors;
     }
 
     /** The first line with that in it, once it has come. */

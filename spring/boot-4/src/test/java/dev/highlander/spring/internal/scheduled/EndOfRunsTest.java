@@ -31,7 +31,11 @@ import org.springframework.scheduling.config.TaskExecutionOutcome;
 @Tag("slow")
 class EndOfRunsTest extends ScheduledFixture {
     private ApplicationContextRunner withHandler() {
-        return withoutScheduler(Failing.class).withBean(ThreadPoolTaskScheduler.class, () -> {
+        return withHandler(Failing.class);
+    }
+
+    private ApplicationContextRunner withHandler(Class<?> job) {
+        return withoutScheduler(job).withBean(ThreadPoolTaskScheduler.class, () -> {
             ThreadPoolTaskScheduler scheduler = new ThreadPoolTaskScheduler();
             scheduler.setErrorHandler(error -> ran.tell("handled " + error));
             return scheduler;
@@ -71,12 +75,40 @@ class EndOfRunsTest extends ScheduledFixture {
     void the_interrupt_of_a_lost_key_is_no_error_of_the_method() {
         withHandler().run(context -> {
             assertThat(ran.next()).isEqualTo("began");
+            try (Log log = Log.of("dev.highlander.job")) {
+                locks.lose(JOBS, Loss.DISCONNECTED);
 
-            locks.lose(JOBS, Loss.DISCONNECTED);
-
-            assertThat(ran.next()).isEqualTo("began");
+                assertThat(ran.next()).isEqualTo("began");
+                log.awaits("has not finished");
+                assertThat(log.withErrors()).isEmpty();
+            }
             context.getBean(Failing.class).fail.countDown();
         });
+    }
+
+    @Test
+    void the_warning_about_a_run_that_a_shutdown_interrupts_carries_its_last_error() throws InterruptedException {
+        try (Log log = Log.of("dev.highlander")) {
+            withHandler(FailingAtTheEnd.class)
+                    .run(context -> assertThat(ran.next()).isEqualTo("began"));
+
+            log.awaits("has not finished");
+            assertThat(log.withErrors()).singleElement().asString().contains("has not finished", "3 are not sent");
+            assertThat(ran.isEmpty()).as("the error handler is not called").isTrue();
+        }
+    }
+
+    record FailingAtTheEnd(Ran ran) {
+        @Scheduled(initialDelay = 0)
+        @ClusterSingleton(value = "jobs", grace = "10ms")
+        void report() throws IOException {
+            try {
+                ran.tell("began");
+                new CountDownLatch(1).await();
+            } catch (InterruptedException e) {
+                throw new IOException("3 are not sent", e);
+            }
+        }
     }
 
     /** Spring's timeout of a phase must not interrupt a run that its scheduler is set to await for longer. */
