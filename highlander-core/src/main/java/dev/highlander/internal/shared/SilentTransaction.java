@@ -11,9 +11,12 @@ import java.time.Duration;
  * @param blocksOwnRole whether a session of the role with which the locks log in waits for it, perhaps behind other sessions
  */
 public record SilentTransaction(int pid, String began, String client, Duration silence, boolean blocksOwnRole) {
-    /** Ends nothing once this transaction is over, even if its session or its number is in use again. */
+    /**
+     * Ends nothing once this transaction is over, even if its session or its number is in use again. The function gets a constant, because
+     * Pgpool-II would otherwise begin a failover.
+     */
     public String terminationSql() {
-        return "select pg_terminate_backend(pid) from pg_stat_activity where pid = " + pid + " and xact_start = '"
-                + began + "';";
+        return "select pg_terminate_backend(" + pid + ") from pg_stat_activity where pid = " + pid
+                + " and xact_start = '" + began + "';";
     }
 }

@@ -135,7 +135,7 @@ final class SessionQuestionTest {
                 .until(() -> shelf.askAboutSession(question), any -> true);
     }
 
-    private static void awaitAnswer(Locks locks, SessionQuestion question, Answer expected) {
+    static void awaitAnswer(Locks locks, SessionQuestion question, Answer expected) {
         await().atMost(Nodes.TIMEOUT).until(() -> ask(locks, question) == expected);
     }
 }

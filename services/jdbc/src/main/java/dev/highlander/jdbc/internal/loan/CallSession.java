@@ -5,12 +5,10 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import dev.highlander.internal.reservation.Reserver;
 import dev.highlander.internal.shared.SessionQuestion;
 import dev.highlander.internal.shared.SessionQuestion.Answer;
-import dev.highlander.jdbc.internal.connection.BackendPid;
+import dev.highlander.jdbc.internal.connection.SessionAsker;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.concurrent.CompletableFuture;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -70,10 +68,9 @@ final class CallSession {
     }
 
     private Answer askThrough(DataSource source, boolean ends) {
-        try (Connection other = source.getConnection();
-                Statement statement = other.createStatement()) {
-            try (ResultSet row = statement.executeQuery(question(ends).postgresQuery(BackendPid.of(other)))) {
-                return row.next() ? Answer.valueOf(row.getString(1)) : Answer.UNKNOWN;
+        try (Connection other = source.getConnection()) {
+            try {
+                return SessionAsker.ask(other, question(ends));
             } finally {
                 if (!other.getAutoCommit()) {
                     other.rollback();

@@ -3,7 +3,7 @@ package dev.highlander.jdbc.internal.sql;
 import dev.highlander.internal.shared.PostgresSessionQuery;
 import dev.highlander.internal.shared.SessionQuestion;
 import dev.highlander.internal.shared.SilentTransaction;
-import dev.highlander.jdbc.internal.connection.BackendPid;
+import dev.highlander.jdbc.internal.connection.SessionAsker;
 import dev.highlander.jdbc.internal.protocol.Reply;
 import dev.highlander.jdbc.internal.sql.TableSql.Sql;
 import dev.highlander.lock.Condition.Problem;
@@ -63,10 +63,12 @@ record BusySessionFinder(Statements sqlExecutor) {
             sqlExecutor.tryToExecute("select id from highlander_server");
             return SessionQuestion.Answer.UNKNOWN;
         }
-        Sql query = Sql.of(question.postgresQuery(BackendPid.of(sqlExecutor.connection())));
-        return sqlExecutor.tryToQuery(query, row -> SessionQuestion.Answer.valueOf(row.getString(1))).stream()
-                .findFirst()
-                .orElse(SessionQuestion.Answer.FORBIDDEN);
+        try {
+            return SessionAsker.ask(sqlExecutor.connection(), question);
+        } catch (SQLException e) {
+            Errors.rethrowUnlessRefused(e);
+            return SessionQuestion.Answer.FORBIDDEN;
+        }
     }
 
     /** Throws only errors that concern the locks too, because an exception ends the connection. */

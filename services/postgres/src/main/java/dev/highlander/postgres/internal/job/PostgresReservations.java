@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -192,11 +193,9 @@ public final class PostgresReservations implements ReservationShelf {
                 return SessionQuestion.Answer.GONE;
             }
             try {
-                return SessionQuestion.Answer.valueOf(Query.texts(
-                                on,
-                                question.postgresQuery(
-                                        on.unwrap(PGConnection.class).getBackendPID()))
-                        .get(0));
+                String query =
+                        question.postgresQuery(on.unwrap(PGConnection.class).getBackendPID());
+                return SessionQuestion.Answer.valueOf(Objects.requireNonNull(Query.terminating(on, query)));
             } catch (SQLException e) {
                 if (Problems.isOfConnection(e)) {
                     throw e;

@@ -1,0 +1,109 @@
+package dev.highlander.postgres;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.highlander.embedded.Pgpool;
+import dev.highlander.embedded.PostgresServer;
+import dev.highlander.internal.shared.ReservationShelf;
+import dev.highlander.internal.shared.SessionQuestion;
+import dev.highlander.internal.shared.SessionQuestion.Answer;
+import dev.highlander.internal.shared.SilentTransaction;
+import dev.highlander.jdbc.internal.connection.BackendPid;
+import dev.highlander.lock.Hold;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Locks;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** With its defaults, Pgpool-II detaches the primary for all its clients if a session is ended in a way that it does not recognize. */
+@Tag("drills")
+@EnabledIf(value = "dev.highlander.embedded.Pgpool#isInstalled", disabledReason = "There is no pgpool on the PATH.")
+final class PgpoolFailoverTest {
+    private final PostgresServer server = PostgresServer.shared(18);
+    private final String database = server.newDatabase();
+    private Pgpool pgpool;
+
+    @BeforeEach
+    void start(@TempDir Path directory) {
+        pgpool = Pgpool.start(List.of(server), directory, Map.of());
+    }
+
+    @AfterEach
+    void close() {
+        pgpool.close();
+    }
+
+    @Test
+    void a_node_ends_its_former_session_without_a_failover() throws Exception {
+        try (SilentProxy proxy = new SilentProxy(pgpool.port());
+                PostgresLocks locks = PostgresLocks.builder()
+                        .url(pgpool.url(database).replace(":" + pgpool.port(), ":" + proxy.port()))
+                        .lease(Nodes.LEASE)
+                        .connect()) {
+            Claims holder = new Claims(locks, Key.of("relay"));
+            Hold hold = holder.awaitStartable();
+            long before = hold.deadBy();
+
+            proxy.dropClients();
+
+            assertNoFailover();
+            await().atMost(Nodes.TIMEOUT).until(() -> hold.deadBy() > before && !hold.isInterrupted());
+            holder.end();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, ''", "true, ''", "true, &preferQueryMode=extended"})
+    void a_node_ends_the_session_of_a_call_without_a_failover(boolean inTables, String options) throws Exception {
+        try (Locks locks = SessionQuestionTest.connect(pgpool.url(database) + options, inTables);
+                Connection work = DriverManager.getConnection(pgpool.url(database))) {
+            SessionQuestionTest.awaitAnswer(
+                    locks, new SessionQuestion(BackendPid.of(work), Duration.ZERO, true), Answer.GONE);
+
+            assertNoFailover();
+        }
+    }
+
+    /** The operator's session sends simple queries, as {@code psql} does. */
+    @Test
+    void the_advice_about_a_silent_transaction_starts_no_failover() throws Exception {
+        try (Locks locks = SessionQuestionTest.connect(pgpool.url(database), false);
+                Connection work = DriverManager.getConnection(pgpool.url(database));
+                Connection operator = DriverManager.getConnection(pgpool.url(database) + "&preferQueryMode=simple")) {
+            work.setAutoCommit(false);
+            work.createStatement().execute("create table orders (id int)");
+            ReservationShelf shelf = ReservationShelf.of(locks).orElseThrow();
+            List<SilentTransaction> found = await().atMost(Nodes.TIMEOUT)
+                    .ignoreExceptions()
+                    .until(() -> shelf.silentTransactions(Duration.ZERO), all -> !all.isEmpty());
+
+            operator.createStatement().execute(found.get(0).terminationSql());
+
+            assertNoFailover();
+        }
+    }
+
+    /** Waits until Pgpool has noticed the end of the session, and has drawn its conclusion. */
+    private void assertNoFailover() throws IOException {
+        await().atMost(Nodes.TIMEOUT)
+                .until(() -> Files.readString(pgpool.logFile())
+                        .matches("(?s).*(pg_terminate_backend was called|degenerat).*"));
+        assertThat(pgpool.acceptsConnections()).isTrue();
+        assertThat(pgpool.logFile()).content().doesNotContain("degenerat");
+    }
+}
