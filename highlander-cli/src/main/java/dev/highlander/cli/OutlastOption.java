@@ -18,7 +18,7 @@ final class OutlastOption {
             converter = Converters.OfOutlast.class,
             description =
                     "How long a scheduled run goes on in an outage of the lock service. After a crash during a run, its key"
-                            + " waits 1.25 times as long. With 0, runs stop as daemons do. Default: 3m, or the lease if that is longer.")
+                            + " waits 1.25 times as long, plus the usual takeover. With 0, runs stop as daemons do. Default: 3m, or the lease if that is longer.")
     private @Nullable Duration outlast;
 
     Optional<Duration> checked(Lease lease) {

@@ -38,7 +38,8 @@ import org.springframework.aot.hint.annotation.Reflective;
  *       Boot's single scheduler thread, one long run then holds up all these jobs, on all instances. A method with its own annotation has
  *       its own key. Methods of one bean that name the same key take turns.
  *   <li>On a method with {@code @KafkaListener}, {@code @JmsListener} or {@code @RabbitListener}, on an {@code IntegrationFlow} or on an
- *       inbound adapter: that listener or flow. It is not interrupted, and its key leaves when its handlers have returned. It has a
+ *       inbound adapter: that listener or flow. Its key leaves when its handlers have returned. A stop does not interrupt a listener's
+ *       handler, but it interrupts a poll whose source does not return, or whose time to stop after a lost key is over. Both have a
  *       {@link #grace} of 25 s and an {@link #outageGrace} of 40 s, so <b>a takeover after a crash takes about a minute.</b>
  *   <li>On any other method: a loop, which Highlander calls by itself, and <b>calls again whenever it returns</b>. So annotate the
  *       {@code @Scheduled} method itself, and not a method that it calls.
@@ -56,7 +57,8 @@ import org.springframework.aot.hint.annotation.Reflective;
  *
  * <ul>
  *   <li><b>End within 3 s of an interrupt.</b> An instance that loses its key interrupts the method, and halts the JVM if the method still
- *       runs 3 s later. An outage of the lock service can cause this, and a read from a socket ignores interrupts: see
+ *       runs 3 s later. A job's run normally loses its key only if the lock service is away for 3 minutes. An outage of 3 s is enough for
+ *       a loop, and for a run during a shutdown or without stored records. A read from a socket ignores interrupts: see
  *       {@link dev.highlander.Term#onStop}. After a freeze that outlasts the lease, the method has only 50 ms. With
  *       {@code highlander.when-stuck=report}, the JVM lives on, but two copies may run.
  *   <li><b>Call {@link dev.highlander.Term#ensureHeld()} right before each step that two instances must not both take.</b> A frozen process

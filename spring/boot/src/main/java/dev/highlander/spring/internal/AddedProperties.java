@@ -18,7 +18,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     they go on through an outage of up to 0.3 leases.
  * @param candidate Whether singletons may run on this instance. It can locate and call them in any case.
  * @param outlast How long a job's run goes on in an outage of the lock service. After a crash during a run, its key waits 1.25 times
- *     as long. With 0, runs stop as loops do. By default three minutes, or the lease if that is longer.
+ *     as long, plus the usual takeover. With 0, runs stop as loops do. By default three minutes, or the lease if that is longer.
  * @param storedRequestsOnly Whether singletons obey only drains and pauses that the lock service has stored. They then refuse each
  *     step-down and move that is sent to all instances.
  * @param callPatience How long a request to a singleton waits for an instance that runs it.
