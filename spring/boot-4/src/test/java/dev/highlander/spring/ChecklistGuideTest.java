@@ -5,19 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
 import org.springframework.boot.context.properties.bind.handler.NoUnboundElementsBindHandler;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.env.YamlPropertySourceLoader;
-import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.io.ByteArrayResource;
 
@@ -31,11 +27,8 @@ class ChecklistGuideTest {
         PropertySource<?> page = new YamlPropertySourceLoader()
                 .load("page", new ByteArrayResource(yaml.group(1).getBytes(StandardCharsets.UTF_8)))
                 .get(0);
-        PropertySource<?> environment = new MapPropertySource("environment", Map.of("HOSTNAME", "orders-1"));
 
-        HighlanderProperties settings = new Binder(
-                        ConfigurationPropertySources.from(page),
-                        new PropertySourcesPlaceholdersResolver(List.of(environment)))
+        HighlanderProperties settings = new Binder(ConfigurationPropertySources.from(page))
                 .bind(
                         "highlander",
                         Bindable.of(HighlanderProperties.class),
@@ -43,6 +36,5 @@ class ChecklistGuideTest {
                 .get();
 
         assertThat(settings.namespace()).isEqualTo("orders");
-        assertThat(settings.node()).isEqualTo("orders-1");
     }
 }

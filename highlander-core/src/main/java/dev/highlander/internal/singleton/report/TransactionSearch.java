@@ -13,6 +13,10 @@ import java.util.Set;
 /**
  * Decides when a node asks for silent transactions, and which of them an earlier holder may have left. Postgres does not show to which key a
  * transaction belongs, so it counts for each key that was taken over during its silence.
+ *
+ * <p>So each of those keys reports the problem, and the status names one blocking session at a time. The search assumes that the
+ * application uses the login of the locks. It can raise a false alarm: the first start counts as a takeover, the session that waits need
+ * not be a singleton's, and a live client's long {@code COPY FROM} looks silent too.
  */
 final class TransactionSearch {
     static final Duration DELAY = Duration.ofSeconds(30);
