@@ -611,6 +611,9 @@ public final class Highlander implements AutoCloseable {
      * Returns a copy that labels this Kubernetes pod while a child runs here, so that a Service can select the holder. Works with every
      * lock service, and needs highlander-kubernetes and the rights to list and patch pods. Use the copy for one key only.
      *
+     * <p>The node sets the label when the child is ready, removes it from other pods, and checks both every 10 s. It removes a leftover
+     * label at its start, and retries a failed change within 5 s.
+     *
      * <p>The removal of the label begins with the child's stop, and never delays it. The release of the key waits for the removal, for a
      * tenth of the lease at most. The next holder removes a label that was left behind. Failures are logged, retried and shown by
      * {@link Singleton#labelProblem()}; the child runs anyway.

@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An outage grace changes neither the order of a stop nor the shares. It only postpones the kill of its own child, by rule G6 of
  * {@code proof/spec/reservation.md}.
+ *
+ * <p>After a lost key, the children of a tree that have no outage grace share the time for the stop, which shortens even a grace of
+ * {@code forEver()}. Once the node has lost the key or its lease has ended, the singleton's tree starts and restarts no child.
  */
 class SupervisorMachine {
     /** A child is stuck if it still runs this long after its kill, or sooner if the supervisor's own stop leaves less time. */

@@ -10,6 +10,8 @@ import java.util.function.BooleanSupplier;
 /**
  * Decides which of a job's failures without output are mailed, because a script may fail whenever it has no work, as
  * {@code grep} does. Days are those of the calendar, so that a nightly job is mailed each night, even if the night before was only 23 hours ago.
+ *
+ * <p>A failure is mailed once a day for each exit status. The day is that of the job's zone, and each agent counts in its own memory.
  */
 final class SilentFailures {
     private final ZoneId zone;

@@ -19,6 +19,13 @@
  * <p>Commands are started and stopped on the threads of their singletons. Reloads run one at a time on a separate
  * thread. {@code OutputLog}, {@code OutputWriter}, {@code Pings}, {@code NoticeSender} and {@code Publisher} have threads
  * of their own, so a slow reader or server delays no job.
+ *
+ * <p>A job's variables arrive through a pipe after the change of user, also for {@code ready-when}, {@code on-change} and notices, so that
+ * they can't affect the programs that run as root. A job of another user has its own session and writes to a pipe, so it never holds the
+ * agent's terminal or log file.
+ *
+ * <p>A process with a copy of a run's {@code HIGHLANDER_GUARD} counts as part of that run until a second after its end. With lock files,
+ * the next agent kills it even later.
  */
 @NullMarked
 package dev.highlander.cli.agent;

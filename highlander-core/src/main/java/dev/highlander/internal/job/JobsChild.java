@@ -34,6 +34,10 @@ import org.jspecify.annotations.Nullable;
  * store nor for the agenda of the jobs.
  *
  * <p>The background work of commands is stopped after the last run, or at once if the key is lost. The child never ends before it.
+ *
+ * <p>If a reserved run ends in an outage, a stop waits within its grace until the outcome is stored. The shutdown of a node waits only
+ * about 5 s, and logs that the tick may be retried. A job that is closed while another singleton stops for a lost key is stopped at once,
+ * because that singleton may contain it.
  */
 final class JobsChild implements Child, OwnedThreads.Marking {
     /** How long an orderly stop waits for records after the last run. */

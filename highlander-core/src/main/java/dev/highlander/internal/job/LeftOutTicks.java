@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps the skipped and missed ticks of a quick job from flooding the log. The first one gets its own warning, and those that follow get
  * one summary a minute. Used on the agenda of the jobs.
+ *
+ * <p>Consecutive ticks that did not run share one entry of the record. They are logged about once a minute for each job, but all are
+ * counted.
  */
 final class LeftOutTicks {
     private static final long QUIET_NANOS = 60_000_000_000L;

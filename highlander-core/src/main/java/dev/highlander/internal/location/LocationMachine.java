@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>Keys are in their {@linkplain Key#normal() normal form}.
+ *
+ * <p>A location is unknown during an outage of the lock service. If a holder crashes and has no standby, its location lingers for about 9 s
+ * after the lock service has noticed. Following a key costs two messages every 6 s, however many nodes follow it.
  */
 final class LocationMachine {
     static final long ASK_NANOS = 5_000_000_000L;

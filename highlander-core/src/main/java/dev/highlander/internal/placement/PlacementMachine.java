@@ -39,6 +39,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Apart from that, all nodes keep claiming all keys. So a wrong or lost message delays a claim by {@link #TURN_NANOS} at most.
  * A node that settles also gives up the key when another node is named, and the next holder settles anew. A running child stays
  * where it is, unless the {@link Balance} of agents moves it, or it is one of the {@link FailingKeys}.
+ *
+ * <p>After a crash on Postgres, a node passes a key on only if it still has to wait 0.3 s before it may start it. A peer cluster chooses
+ * the nodes with the fewest keys, preferred or not. After its own start, a node waits 2 s for preferred nodes. An avoided node waits 2 s
+ * for all others, or 4 s if some are preferred. From 1,000 singletons on a node, they spread less evenly. Nodes with more than 10,000, or
+ * whose lock service carries no messages, claim any free key at once.
  */
 public final class PlacementMachine {
     /** How long the others leave a key to the next node. A node that is asked or named has to answer within the same time. */

@@ -13,6 +13,9 @@ import java.util.Optional;
 /**
  * The record that says whether a key is reserved. A free record is kept, so that a successor can tell it from a lost one.
  *
+ * <p>Its text is {@code reservation KEY TOKEN NODE MILLIS WITHIN HAS-LOCK WRITTEN-AT VERSION WRITE [FINGERPRINT]}, where the fingerprint
+ * is {@code PORT.HASH}.
+ *
  * @param key in its normal form
  * @param token the term that has reserved or freed the key
  * @param length how long the run outlasts its lease or this write; zero if the key is free

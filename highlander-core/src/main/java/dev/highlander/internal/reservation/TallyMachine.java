@@ -13,6 +13,10 @@ import java.util.OptionalLong;
  * times that each waiter has measured on its own monotonic clock, and stores the sum once a lease. The wait drives this machine.
  *
  * <p>This class is not final, so that tests can drop each rule.
+ *
+ * <p>The stored text is {@code waited HASH MILLIS FIRST LAST PREVIOUS}. The reservation with that hash has been unchanged for
+ * {@code MILLIS}, and the terms from {@code FIRST} to {@code LAST}, which follow {@code PREVIOUS}, have only waited. Time in which the lock
+ * service is away or no node waits may not count, so each restart of the waiting node costs a settle and up to a lease more.
  */
 class TallyMachine implements ReservationAction.Answers {
     /** The tally of an earlier wait of this process, whose text still stood at the time {@code at}. */

@@ -10,6 +10,9 @@
  * <p>{@code ReclaimMachine} needs no hold. It frees the reservation of a dead process after a restart, and {@code ProcessPort} has the
  * proof of that death. {@code ReclaimRunner} runs it.
  *
+ * <p>A shutdown, which gives reservations up, is the JVM's shutdown hook, the outermost supervisor's {@code close()}, or the close of the
+ * Spring context. It affects only the singletons that it will close, so the hook skips those started {@code withoutShutdownHook()}.
+ *
  * <p>Only Highlander's own modules may use this package.
  */
 @NullMarked

@@ -30,6 +30,9 @@ import java.util.function.Predicate;
  * </ul>
  *
  * <p>This class is not final, so that tests can drop each rule.
+ *
+ * <p>A new node waits at most a second to learn the pauses. If all nodes that know one request are unreachable during a contrary one,
+ * either may win, but all nodes agree on the winner. A node that was away while more than 200 requests ended can bring back an old pause.
  */
 public class Gossip {
     public static final long ROUND_NANOS = 5_000_000_000L;

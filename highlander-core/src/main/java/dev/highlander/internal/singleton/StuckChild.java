@@ -11,7 +11,18 @@ import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Reports a child that ignores its kill, and halts the JVM when the machine orders that. Use it on the decisions thread. */
+/**
+ * Reports a child that ignores its kill, and halts the JVM when the machine orders that. Use it on the decisions thread.
+ *
+ * <p>A halt first kills every command of the JVM, 250 ms before it is due with a lease of 10 s. If the stuck child still ends in time, the
+ * JVM goes on, and the commands count as failed. If no time is left, as after a freeze, the kill delays the halt by at most 500 ms. If an
+ * overloaded machine can't list its processes in that time, descendants may survive. On Linux, that affects only processes whose parent has
+ * ended, or that are just starting.
+ *
+ * <p>After a freeze, a child gets at least 50 ms from its own interrupt, which pass only while the process is awake. They also wait for the
+ * abort of a JDBC call that runs in place on HikariCP. If the interrupt or that abort blocks, the JVM halts after 0.1 leases of running
+ * time.
+ */
 final class StuckChild {
     private final SingletonView view;
     private final Agenda decisions;

@@ -28,7 +28,22 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
 
-/** The terms of one key that the readings have shown, the latest first. This class has no threads, no I/O and no clock. */
+/**
+ * The terms of one key that the readings have shown, the latest first. This class has no threads, no I/O and no clock.
+ *
+ * <p>Work does not count as running in these cases, which the holder decides when it answers:
+ *
+ * <ul>
+ *   <li>It starts or stops.
+ *   <li>It or a child in its tree is stuck, or has failed twice in the last five minutes.
+ *   <li>A child in its tree is being restarted. A child that is meant to stay stopped causes no downtime.
+ *   <li>An annotated listener or {@code Lifecycle} bean reports that it is not running, or the listener does not receive.
+ *   <li>A job's run goes on without its lock, because no further run can begin.
+ * </ul>
+ *
+ * <p>Work that is still connecting after its start has returned counts as running. With {@code expectProgress}, work counts only from its
+ * first report of progress to its last. A component counts until the last check that found it alive.
+ */
 final class SeenTerms {
     private static final int MAX_TERMS = 20;
     private static final int MAX_INTERRUPTIONS = 20;

@@ -14,6 +14,9 @@ import java.util.Optional;
 /**
  * The lock service behind a page. Methods may block, and throw {@link LocksUnavailableException} or
  * {@link UnsupportedOperationException} with a remedy. Requests and output are asked for on other threads than readings.
+ *
+ * <p>The command line keeps three connections on Redis, and two clients on MongoDB. A source never keeps a connection that may come from
+ * the application's pool.
  */
 public interface Source {
     /** Opens the access for a series of readings. The caller closes it. */

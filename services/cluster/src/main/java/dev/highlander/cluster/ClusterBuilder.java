@@ -207,6 +207,15 @@ public final class ClusterBuilder {
      * Uses a connected channel of yours. You still configure and close it. The locks use a channel of their own on top of it,
      * so neither receives the other's messages. Your channel controls discovery, failure detection, and which nodes may join.
      * Set {@link #detection} to match it.
+     *
+     * <ul>
+     *   <li>Open locks on all members, and keep them open. If the first member has none, no key is granted. Any other member without locks
+     *       delays keys by 1.25 leases in each new view, and receives Highlander's messages unless its stack has {@code FORK}.
+     *   <li>Close the locks before the channel, or other nodes take over while this one still runs.
+     *   <li>When the first member leaves the channel, a job's tick that is due during that handover is unknown.
+     *   <li>{@code Status.of} and the command line can't reach this cluster, so use {@code Highlander.request} or Spring's endpoint on a
+     *       member.
+     * </ul>
      */
     public ClusterBuilder on(JChannel connected) {
         channel = Objects.requireNonNull(connected, "channel");

@@ -6,6 +6,10 @@ import java.time.Duration;
  * How soon a frozen or unreachable node counts as failed. A killed process is noticed at once with any setting.
  *
  * <p>With a short time, other nodes take over sooner, but a busy machine is more often mistaken for a dead one.
+ *
+ * <p>The time that a suspected node has to answer follows the wall clock, so a step of that clock lengthens or skips it. A merge waits up
+ * to 5 s more for a member that does not answer, and each frozen peer delays a command by a second. Without a quorum, a node that was
+ * frozen for two leases waits twice as long as a new one, unless it meets others.
  */
 public enum Detection {
     /** Suspects a node after two seconds. Use it for machines in one rack that are not overloaded. */

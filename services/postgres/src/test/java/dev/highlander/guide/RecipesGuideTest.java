@@ -129,9 +129,9 @@ class RecipesGuideTest {
     }
 
     @Test
-    void the_tasks_of_a_tree_run_together(@TempDir Path directory) throws Exception {
+    void any_code_can_ask_whether_a_key_runs_here(@TempDir Path directory) throws Exception {
         try (Locks locks = LocalLocks.open(directory);
-                Singleton imports = Highlander.with(locks).start(ImportTree.imports())) {
+                Singleton imports = Highlander.with(locks).run("imports", term -> new CountDownLatch(1).await())) {
             assertThat(imports.awaitRunning(Duration.ofMinutes(2))).isTrue();
             assertThat(Whereabouts.runsHere("imports")).isTrue();
         }

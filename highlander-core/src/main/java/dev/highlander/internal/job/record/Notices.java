@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds the outcomes that a write has added to a job's record. Only one node can replace a stored record, so only one finds each
  * outcome. An instance serves all terms of a job on one node, because a term may write what the one before could not.
+ *
+ * <p>If a node can't record the end of its run within half a lease, it gives notice without the record. A successor may then report that
+ * try again, as lost.
  */
 public final class Notices {
     private static final Duration FIRST_WAIT = Duration.ofMinutes(5);

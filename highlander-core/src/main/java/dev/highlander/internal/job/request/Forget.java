@@ -50,6 +50,16 @@ import java.util.UUID;
  *
  * <p>A request for a whole key also retires its last term and its dead agents. A store deletes the entry of a free key, which
  * the next holder takes for a lost one. Otherwise only {@link KeyRecords} change, which no lock service reads.
+ *
+ * <p>In a store, the key's entry stays in these cases:
+ *
+ * <ul>
+ *   <li>A node still wants the key, or a run has reserved it.
+ *   <li>The holder has died, and no other node has been running to notice that.
+ *   <li>The key is a number or a shared Lease, so other applications may use it.
+ *   <li>The key's token is ahead of the clock of the caller or of a node. Without the entry, the next token would come from a clock and be
+ *       smaller.
+ * </ul>
  */
 public final class Forget {
     private final Key key;

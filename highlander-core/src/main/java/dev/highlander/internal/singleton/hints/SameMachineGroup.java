@@ -36,6 +36,13 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>{@link SharedKeyRunner} decides when the shared key leaves after a request, and where it goes after an outage.
+ *
+ * <p>So after a crash, the shared key is taken over first and then those of the jobs, and a tick may be two takeovers late. After an
+ * outage, the jobs return to their machine if its agent reconnects before another may start them, unless that agent has restarted. The mail
+ * about a move needs stored records.
+ *
+ * <p>An agent that can't run all the jobs yields to one that can. An agent whose file lacks {@code same-machine} may take single jobs. If a
+ * request is cancelled, daemons and background work that are already stopping still end.
  */
 public final class SameMachineGroup implements TermStart {
     private final Key key;

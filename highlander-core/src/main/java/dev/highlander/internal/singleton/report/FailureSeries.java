@@ -8,6 +8,10 @@ import java.util.Optional;
  * The failures of a poller or a listener since it last handled a message. This record decides when they are a problem, and when they are
  * over although no message has been handled.
  *
+ * <p>A handled message or a new term ends a series. A listener's also ends after two minutes without a failure. A poller's ends after three
+ * empty polls in a row if its source has failed, and only after both if its handler or commit has failed. With Kafka's {@code concurrency},
+ * each consumer counts its own failed polls.
+ *
  * @param pollInterval the time between two polls: zero if it is unknown, and empty for a listener
  * @param hasHandlerFailed whether any failure came after the source had delivered a message. Always true for a listener
  * @param cause the class of the last root cause. Its message could reveal a secret to other nodes

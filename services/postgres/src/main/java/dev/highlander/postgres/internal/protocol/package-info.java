@@ -17,6 +17,14 @@
  *   <li>Each check ({@code Request.Beat}) confirms that the session still has its locks, and extends the holds.
  *   <li>After the child has ended, the node sends {@code clean} and gives the lock back ({@code Request.Clean}).
  * </ol>
+ *
+ * <p>Each node holds a shared advisory lock of two numbers: the first half of its namespace's hash, and its lease in milliseconds, which is
+ * negative with a ledger. A node that obeys reservations also holds the mark: the first half of that hash with all bits inverted, and its
+ * second half. If the node may use only some tables named {@code highlander_jobs}, it joins their schemas by zero bytes, oldest table
+ * first. The second number is then XORed with the first four bytes of that text's SHA-256, with the lowest bit set.
+ *
+ * <p>So the mark changes with the node's permissions on these tables, and when the database gets its first such table that the node may not
+ * use. Running singletons then go on, except for a run that has lost its lock in an earlier outage.
  */
 @NullMarked
 package dev.highlander.postgres.internal.protocol;

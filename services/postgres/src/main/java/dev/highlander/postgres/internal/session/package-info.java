@@ -19,6 +19,13 @@
  * </ol>
  *
  * <p>A statement that creates or uses a table goes through {@code PoolRights}, because it may need the role of the application's pool.
+ *
+ * <p>A holder has at least 0.4 leases from the start of an outage to confirm its keys in a new session. It tries to connect every 50 to
+ * 150 ms, and then needs 9 round trips after the login. PgBouncer adds 12. Add up to 4 for each of these: a ledger, Aurora, a lock that
+ * another session has, and every further 1000 keys.
+ *
+ * <p>When a term begins, a node waits 0.3 leases for a synchronous replica. It then gives up its session, which the server may keep, with
+ * its key, until a replica is back.
  */
 @NullMarked
 package dev.highlander.postgres.internal.session;

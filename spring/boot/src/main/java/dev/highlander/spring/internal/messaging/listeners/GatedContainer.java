@@ -27,6 +27,10 @@ import org.springframework.util.ReflectionUtils;
 /**
  * A container of RabbitMQ or JMS. Its own start and stop can wait minutes for a silent broker, so they run on another thread. A stop waits
  * for the application's code, and may leave consumers behind a closed gate. The gate opens again only after these have ended.
+ *
+ * <p>After the handlers, a stop waits for the broker for at most 5 s plus the {@code receiveTimeout}, or 2 s after a lost key, and less if
+ * the time to stop runs out. A batch that is still filling returns to the broker. If Rabbit's {@code batchSize} only groups
+ * acknowledgements, the stop waits half the grace for the group to complete. An incomplete group is delivered again as a whole.
  */
 abstract class GatedContainer extends ListenerContainer {
     private static final Duration BROKER_TIMEOUT = Duration.ofSeconds(5);

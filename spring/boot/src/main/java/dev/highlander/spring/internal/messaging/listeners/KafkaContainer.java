@@ -58,7 +58,13 @@ import org.springframework.kafka.listener.MessageListenerContainer;
 import org.springframework.kafka.listener.OffsetAndMetadataProvider;
 import org.springframework.kafka.listener.RecordInterceptor;
 
-/** A container of Spring Kafka. Its own stop waits only for consumers that it counts as running, so for none after one has died. */
+/**
+ * A container of Spring Kafka. Its own stop waits only for consumers that it counts as running, so for none after one has died.
+ *
+ * <p>A stop also waits for rebalance listeners. If it leaves a consumer behind, a plain {@code KafkaMessageListenerContainer} fails to
+ * start until that consumer has ended. A commit inside a handler waits for {@code default.api.timeout.ms}, but after a lost key only until
+ * the outage grace is over.
+ */
 public final class KafkaContainer<K, V> extends ListenerContainer {
     /** How long a stop waits for commits after the last handler. Without a broker they take minutes, which would halt the JVM. */
     private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(5);

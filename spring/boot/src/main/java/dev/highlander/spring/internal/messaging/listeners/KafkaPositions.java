@@ -18,6 +18,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Knows the first unhandled record of each partition of one consumer. The consumer's position is already past its whole poll, so an
  * application that commits that position would skip the rest at a stop.
+ *
+ * <p>A stop therefore seeks back before rebalance listeners run, and takes back any commit beyond that record. To see the commits,
+ * Highlander appends one class to the consumer's {@code interceptor.classes}. If the consumer names its partitions, taking a commit back
+ * may use up to 90 % of the grace, or, after a cut-off, the time until 0.6 s before the halt.
  */
 public final class KafkaPositions {
     static final ThreadLocal<@Nullable KafkaPositions> OF_THREAD = new ThreadLocal<>();

@@ -34,6 +34,9 @@ import org.springframework.integration.endpoint.SourcePollingChannelAdapter;
 /**
  * Lets polling endpoints of Spring Integration finish their polls, and hand over what their sources have taken, before they are stopped.
  * Their own stop interrupts the poll and does not wait for it.
+ *
+ * <p>A source that has not returned yet may already have taken an item, such as a row, so a stop interrupts it only after 20 s, or after
+ * two thirds of its time to stop if that is sooner. One that waits directly in a {@code BlockingQueue} gets 2 s.
  */
 final class Pollers {
     /** A source that waits in a queue has claimed nothing. */
