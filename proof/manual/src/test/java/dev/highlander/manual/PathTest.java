@@ -26,11 +26,11 @@ class PathTest {
     void the_outage_that_a_run_survives() throws IOException {
         String outlast = OUTLAST.toMinutes() + " minutes";
 
-        assertSays("README.md", "outage of " + outlast, "for a loop, " + SHORT_OUTAGE + " are enough");
+        assertSays("README.md", "outage of " + outlast, "A loop loses it after " + SHORT_OUTAGE);
         assertSays("README.md", "stopped after " + OUTLAST.toMinutes() + " min,");
         assertSays("docs/spring/jobs.md", "outage of " + outlast, "outage of over " + SHORT_OUTAGE);
         assertSays("docs/spring/jobs.md", "outage of only " + SHORT_OUTAGE);
-        assertSays("docs/stop-in-time.md", "freeze of over " + outlast, SHORT_OUTAGE + " are enough for a loop");
+        assertSays("docs/stop-in-time.md", "freeze of over " + outlast, "can lose it after " + SHORT_OUTAGE);
         assertSays("docs/data.md", "which is " + outlast + " by default", "after a cut of " + SHORT_OUTAGE);
         assertSays("docs/checklist.md", "outage of " + outlast, "one of " + SHORT_OUTAGE + " during a shutdown");
         assertSays("docs/postgres.md", "goes on for up to " + outlast);
@@ -98,7 +98,7 @@ class PathTest {
                 .replaceAll("\\[([^\\[\\]]*)]\\([^)]*\\)", "$1")
                 .replaceAll("\\s+", " ");
 
-        Findings.assertNone(
-                Stream.of(phrases).filter(phrase -> !text.contains(phrase)).map(phrase -> page + " lacks: " + phrase));
+        Stream<String> missing = Stream.of(phrases).filter(phrase -> !text.contains(phrase));
+        Findings.assertNone(missing.map(phrase -> page + " lacks: " + phrase));
     }
 }
