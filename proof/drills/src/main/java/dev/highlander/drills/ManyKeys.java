@@ -25,7 +25,7 @@ import java.util.Map;
  * <ul>
  *   <li><i>connections</i>, <i>statements a second</i>: of the node with the most, while nothing happens;
  *   <li><i>server</i>: how much of one processor its processes take meanwhile, for all three nodes;
- *   <li><i>heap a key</i>: of a node that waits, beyond what it needs for the smallest number of keys;
+ *   <li><i>heap a key</i>: of a standby and of the holder, beyond what it needs for the smallest number of keys;
  *   <li><i>first start</i>: from the start of the first JVM to the first line of its last child, without the settle;
  *   <li><i>SIGTERM</i>, <i>SIGKILL</i>: from the moment before the signal to the first line of the last child;
  *   <li><i>threads</i>: how long this JVM takes to start as many threads of the same kind that do nothing. It is the floor
@@ -48,13 +48,14 @@ public final class ManyKeys implements AutoCloseable {
     private final List<NodeProcess> nodes = new ArrayList<>();
     private int generation;
 
-    /** What was measured; times in nanoseconds, the heap of a waiting node in bytes. */
+    /** What was measured; times in nanoseconds, heaps in bytes. */
     record Row(
             int keys,
             int connections,
             double statements,
             double server,
-            long heap,
+            long standbyHeap,
+            long holderHeap,
             long firstStart,
             long afterStop,
             long afterKill,
@@ -129,7 +130,8 @@ public final class ManyKeys implements AutoCloseable {
                 .mapToInt(node -> cost.connections(node.name()))
                 .max()
                 .orElse(0);
-        long heap = heapOf(third);
+        long standbyHeap = heapOf(third);
+        long holderHeap = heapOf(first);
 
         long afterStop = takeoverAfter(first, "TERM");
         second.signal("TERM");
@@ -138,7 +140,17 @@ public final class ManyKeys implements AutoCloseable {
         start();
         rest();
         long afterKill = takeoverAfter(third, "KILL");
-        return new Row(keys, connections, max / passed, processor, heap, firstStart, afterStop, afterKill, threads());
+        return new Row(
+                keys,
+                connections,
+                max / passed,
+                processor,
+                standbyHeap,
+                holderHeap,
+                firstStart,
+                afterStop,
+                afterKill,
+                threads());
     }
 
     private NodeProcess start() throws InterruptedException {
@@ -208,12 +220,16 @@ public final class ManyKeys implements AutoCloseable {
     private static String table(List<Row> rows) {
         StringBuilder text = new StringBuilder("\n### Keys on three nodes, lease 10 s, children on ")
                 .append(Virtual.KIND)
-                .append("\n\n| keys | connections | statements a second | server | heap a key")
+                .append("\n\n| keys | connections | statements a second | server | heap a key, standby / holder")
                 .append(
                         " | first start, ms | SIGTERM, all run | SIGKILL | threads |\n|---|---|---|---|---|---|---|---|---|\n");
         Row min = rows.get(0);
         for (Row row : rows) {
-            String heap = row.keys == min.keys ? "–" : (row.heap - min.heap) / (row.keys - min.keys) + " B";
+            int more = row.keys - min.keys;
+            String heap = more == 0
+                    ? "–"
+                    : (row.standbyHeap - min.standbyHeap) / more + " / " + (row.holderHeap - min.holderHeap) / more
+                            + " B";
             text.append(String.format(
                     Locale.ROOT,
                     "| %d | %d | %.2f | %.1f %% | %s | %s | %s | %s | %s |%n",
