@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * The term as one run sees it, and the stop of that run. A stop calls the run's hooks, then cancels its statements, and then interrupts
  * it. Three seconds later this view ends, so that a task which swallows its interrupt fails its checks of the term and loses its
  * guarded connections. Hooks that are left when the run ends pass to the term itself.
+ *
+ * <p>A hook that blocks delays the cancel and the interrupt by at most 5 s at the time limit, 250 ms at the end of the grace, and 40 ms if
+ * the key is lost.
  */
 public final class RunTerm implements Term, InternalTerm {
     private final Term term;

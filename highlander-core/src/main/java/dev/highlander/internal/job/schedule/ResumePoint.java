@@ -51,7 +51,12 @@ public class ResumePoint {
         this.instanceDelay = new InstanceDelay(term);
     }
 
-    /** Whether the record shows every run that has begun. A term in between may have been one that keeps no records. */
+    /**
+     * Whether the record shows every run that has begun. A term in between may have been one that keeps no records. It may also have been
+     * that of a standby which got the key just as it stopped or made way for another node. That happens with lock files, seldom with SQL
+     * tables, and on a store if the standby has more than eight keys or the server is slow. A term that only waited for a reservation does
+     * not count, unless the key was freed before another process read it.
+     */
     boolean isComplete(Found found) {
         JobRecord record = found.record().orElse(null);
         if (record == null) {
