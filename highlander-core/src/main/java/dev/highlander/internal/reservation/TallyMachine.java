@@ -25,7 +25,7 @@ class TallyMachine implements ReservationAction.Answers {
     }
 
     /** Differs from the hash of each text, so the next wait distrusts the stored tally too. */
-    private static final String NO_TEXT = "reverted";
+    private static final String UNMATCHABLE_HASH = "reverted";
 
     private final Reserving term;
     private long now;
@@ -178,7 +178,7 @@ class TallyMachine implements ReservationAction.Answers {
 
     /** True only as long as this term has not started. */
     Memory memory() {
-        return new Memory(mayHaveReverted ? tally(NO_TEXT, 0) : tally(hash, unchangedNanos), measuredAt);
+        return new Memory(mayHaveReverted ? tally(UNMATCHABLE_HASH, 0) : tally(hash, unchangedNanos), measuredAt);
     }
 
     private WaitTally tally(String ofText, long nanos) {

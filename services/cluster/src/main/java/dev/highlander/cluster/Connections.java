@@ -97,12 +97,12 @@ final class Connections extends TCP {
     public void receive(Address sender, DataInput in, int length) throws Exception {
         boolean isLarge = length > SMALL_FRAME_BYTES;
         if (isLarge) {
-            guests.sends(sender, length).forEach(Connections::close);
+            guests.recordPartialFrame(sender, length).forEach(Connections::close);
         }
         byte[] frame = new byte[length];
         in.readFully(frame);
         if (isLarge) {
-            guests.sends(sender, 0).forEach(Connections::close);
+            guests.recordPartialFrame(sender, 0).forEach(Connections::close);
         }
         receive(sender, frame, 0, length);
     }

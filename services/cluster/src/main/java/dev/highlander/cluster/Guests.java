@@ -44,7 +44,7 @@ final class Guests {
     }
 
     /** Records the size of the frame that a peer is sending, or 0 when it is complete. Returns the connections to be closed. */
-    synchronized List<Connection> sends(Address peer, int frameBytes) {
+    synchronized List<Connection> recordPartialFrame(Address peer, int frameBytes) {
         Guest guest = guests.get(peer);
         if (guest == null) {
             return List.of();

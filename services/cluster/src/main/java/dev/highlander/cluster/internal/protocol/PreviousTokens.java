@@ -112,7 +112,7 @@ public class PreviousTokens {
         Loss kind = revokes.terms().get(0).why();
         if (kind == GRANTED) {
             offered.putAll(read(revokes));
-        } else if (kind == LEFT && ownsChannel && !hasForgotten && !isPast(revokes.view())) {
+        } else if (kind == LEFT && ownsChannel && !hasForgotten && !isOlderThanPreviousView(revokes.view())) {
             inherited = read(revokes);
             inheritedFrom = revokes.view();
         } else if (kind == RUNNING && view != null && view.id().equals(revokes.view())) {
@@ -123,7 +123,7 @@ public class PreviousTokens {
         return true;
     }
 
-    private boolean isPast(ViewId other) {
+    private boolean isOlderThanPreviousView(ViewId other) {
         return view != null && other.number() + 1 < view.id().number();
     }
 

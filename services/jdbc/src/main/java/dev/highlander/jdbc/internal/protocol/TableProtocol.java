@@ -397,7 +397,7 @@ public final class TableProtocol {
         return doubted == null && rules.isSettled(server);
     }
 
-    private boolean isPresent(String id) {
+    private boolean isCurrentLife(String id) {
         return life != null && life.id.equals(id);
     }
 
@@ -700,12 +700,12 @@ public final class TableProtocol {
         if (request instanceof Request.ReadServer && reply instanceof Reply.ServerRead looked) {
             looked(looked.server());
         } else if (request instanceof Request.Enter enter && reply instanceof Reply.Rows) {
-            if (life != null && isPresent(enter.life())) {
+            if (life != null && isCurrentLife(enter.life())) {
                 life.entered = true;
                 beatAt = now.at();
             }
         } else if (request instanceof Request.Beat beat && reply instanceof Reply.Rows rows) {
-            if (life != null && isPresent(beat.life())) {
+            if (life != null && isCurrentLife(beat.life())) {
                 beaten(life, beat, rows.count(), sent);
             }
         } else if (request instanceof Request.Poll && reply instanceof Reply.Nodes nodes) {
@@ -755,9 +755,9 @@ public final class TableProtocol {
             freed.keys().forEach((key, token) -> wanted.markFreed(key, token, now.at()));
         } else if (request instanceof Request.Count count && reply instanceof Reply.Rows rows) {
             countAt = now.at() + rules.lease().nanos();
-            countDiffers = life != null && isPresent(count.life()) && rows.count() != life.holds + givenUp.size();
+            countDiffers = life != null && isCurrentLife(count.life()) && rows.count() != life.holds + givenUp.size();
         } else if (request instanceof Request.ReadOwn own && reply instanceof Reply.Keys keys) {
-            if (life != null && isPresent(own.life())) {
+            if (life != null && isCurrentLife(own.life())) {
                 compare(life, keys.tokens());
             }
         } else {
@@ -804,7 +804,7 @@ public final class TableProtocol {
         boolean isUnknown = !(reply instanceof Reply.Undone);
         if (request instanceof Request.Enter enter
                 && life != null
-                && isPresent(enter.life())
+                && isCurrentLife(enter.life())
                 && !rules.mayInsertAgain()) {
             // Rule 1: the first insert may still arrive, and would bring back a life that others have fenced.
             end(life, Loss.DISCONNECTED);
@@ -935,7 +935,7 @@ public final class TableProtocol {
     private void noteHolder(String key, String holder) {
         wanted.seek(key, holder);
         Contest contest = wanted.find(key);
-        if (contest != null && life != null && life.hasPolled() && !isPresent(holder)) {
+        if (contest != null && life != null && life.hasPolled() && !isCurrentLife(holder)) {
             contest.lastHolder = holder;
         }
     }
@@ -955,7 +955,7 @@ public final class TableProtocol {
 
     private void took(Request.Take take, Map<String, Long> taken) {
         wanted.markTried(take);
-        if (life == null || !isPresent(take.life())) {
+        if (life == null || !isCurrentLife(take.life())) {
             return; // these keys come free when the ended life's row is deleted
         }
         for (Map.Entry<String, Long> each : taken.entrySet()) {
@@ -988,7 +988,7 @@ public final class TableProtocol {
     }
 
     private void released(Request.Release release) {
-        if (life == null || !isPresent(release.life())) {
+        if (life == null || !isCurrentLife(release.life())) {
             return;
         }
         life.freed++;

@@ -808,7 +808,7 @@ public class PostgresProtocol {
             return;
         }
         if (reply instanceof Reply.NotNow) {
-            notNow(request, now);
+            repeatLater(request, now);
         } else if (request instanceof Request.Beat beat && reply instanceof Reply.Checked checked) {
             beat(beat, checked, sent, now);
         } else if (request instanceof Request.Read && reply instanceof Reply.Read answer) {
@@ -842,7 +842,7 @@ public class PostgresProtocol {
     }
 
     /** The server carried out no part of the request, so the request is repeated later. */
-    private void notNow(Request request, long now) {
+    private void repeatLater(Request request, long now) {
         onlyReleases = true;
         if (request instanceof Request.Read) {
             tenures.in(Phase.READING).forEach(held -> tenures.become(held, Phase.HEARD));

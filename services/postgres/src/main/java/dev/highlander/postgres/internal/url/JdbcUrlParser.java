@@ -80,7 +80,7 @@ final class JdbcUrlParser {
         String path = slash < 0 ? "/" : server.substring(slash);
         if (path.indexOf('/', 1) >= 0 || path.indexOf('@') >= 0) {
             throw new IllegalArgumentException(
-                    "The database URL has an @ or a second / after the host. " + LibpqParser.ESCAPE);
+                    "The database URL has an @ or a second / after the host. " + LibpqParser.PERCENT_ENCODING_ADVICE);
         }
         int at = authority.lastIndexOf('@');
         if (at >= 0) {

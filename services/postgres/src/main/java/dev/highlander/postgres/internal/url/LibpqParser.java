@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
  * {@code @}. Messages therefore quote only text that can't be part of one.
  */
 final class LibpqParser {
-    static final String ESCAPE =
+    static final String PERCENT_ENCODING_ADVICE =
             "If the user or the password has one of / ? : @ # %, write it percent-encoded, as in %2F for /.";
 
     private static final Pattern PAIRS = Pattern.compile("\\s*[a-z_]+\\s*=.*", Pattern.DOTALL);
@@ -97,13 +97,13 @@ final class LibpqParser {
         int slash = server.indexOf('/');
         // libpq also looks for the @ after the question mark, and would read a different host from this URL.
         if (slash < 0 && query >= 0 && rest.substring(query).split("/", 2)[0].indexOf('@') >= 0) {
-            throw new IllegalArgumentException("The database URL has an @ after the question mark. " + ESCAPE
-                    + " Write an @ in a parameter as %40.");
+            throw new IllegalArgumentException("The database URL has an @ after the question mark. "
+                    + PERCENT_ENCODING_ADVICE + " Write an @ in a parameter as %40.");
         }
         authority(slash < 0 ? server : server.substring(0, slash));
         String database = slash < 0 ? "" : server.substring(slash + 1);
         if (database.indexOf('@') >= 0) {
-            throw new IllegalArgumentException("The database URL has an @ after the host. " + ESCAPE);
+            throw new IllegalArgumentException("The database URL has an @ after the host. " + PERCENT_ENCODING_ADVICE);
         }
         put("dbname", database, "database");
         if (query >= 0) {
@@ -137,7 +137,7 @@ final class LibpqParser {
         int end = bracketed ? address.indexOf(']') + 1 : colon < 0 ? address.length() : colon;
         if (bracketed ? end == 0 || (end < address.length() && colon != end) : address.indexOf(':', end + 1) >= 0) {
             throw new IllegalArgumentException("The database URL has an IPv6 address that is not in brackets, or text"
-                    + " right after them. Write it as in [::1]:5432. " + ESCAPE);
+                    + " right after them. Write it as in [::1]:5432. " + PERCENT_ENCODING_ADVICE);
         }
         return end;
     }
@@ -151,7 +151,8 @@ final class LibpqParser {
             int equals = pair.indexOf('=');
             if (equals <= 0) {
                 throw new IllegalArgumentException(
-                        "The database URL has a parameter that is not of the form name=value. " + ESCAPE);
+                        "The database URL has a parameter that is not of the form name=value. "
+                                + PERCENT_ENCODING_ADVICE);
             }
             String name = decode("parameter", pair.substring(0, equals));
             if (!named.add(name) && name.equals("host")) {

@@ -178,7 +178,7 @@ final class LibpqToDriver {
                             ? "the parameter \"" + name + "\", which"
                             : "a parameter that")
                     + " neither libpq nor the driver knows. Correct or remove it. Highlander's own settings, such as ledger, belong outside the URL. "
-                    + LibpqParser.ESCAPE);
+                    + LibpqParser.PERCENT_ENCODING_ADVICE);
         }
         property.set(properties, value);
     }

@@ -23,16 +23,16 @@ final class UrlChecks {
         }
         if (!name.chars().allMatch(c -> c > ' ' && "/?#@\\\"'<>[]".indexOf(c) < 0)
                 || (name.indexOf(':') >= 0 && !LibpqToDriver.isNumericAddress(name))) {
-            throw new IllegalArgumentException(
-                    origin + " has a host with a character that no host name has. " + LibpqParser.ESCAPE);
+            throw new IllegalArgumentException(origin + " has a host with a character that no host name has. "
+                    + LibpqParser.PERCENT_ENCODING_ADVICE);
         }
     }
 
     static int port(String origin, String digits) {
         int port = digits.matches("[0-9]{1,5}") ? Integer.parseInt(digits) : -1;
         if (port < 1 || port > 65535) {
-            throw new IllegalArgumentException(
-                    origin + " has a port that is not a number from 1 to 65535. " + LibpqParser.ESCAPE);
+            throw new IllegalArgumentException(origin + " has a port that is not a number from 1 to 65535. "
+                    + LibpqParser.PERCENT_ENCODING_ADVICE);
         }
         return port;
     }
