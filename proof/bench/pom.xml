@@ -185,10 +185,10 @@
       <artifactId>highlander-kubernetes</artifactId>
       <scope>runtime</scope>
     </dependency>
+    <!-- The compiler of JDK 25 needs this module's Jedis to read the classes of Spring Data Redis. -->
     <dependency>
       <groupId>dev.highlander</groupId>
       <artifactId>highlander-redis</artifactId>
-      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>dev.highlander</groupId>
@@ -290,6 +290,11 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
+        <configuration>
+          <ignoredUnusedDeclaredDependencies>
+            <ignoredUnusedDeclaredDependency>dev.highlander:highlander-redis</ignoredUnusedDeclaredDependency>
+          </ignoredUnusedDeclaredDependencies>
+        </configuration>
         <executions>
           <execution>
             <id>lib</id>
