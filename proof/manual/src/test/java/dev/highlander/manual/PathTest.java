@@ -26,7 +26,7 @@ class PathTest {
     void the_outage_that_a_run_survives() throws IOException {
         String outlast = OUTLAST.toMinutes() + " minutes";
 
-        assertSays("README.md", "outage of " + outlast, "A loop loses it after " + SHORT_OUTAGE);
+        assertSays("README.md", "outage of " + outlast, "An outage of " + SHORT_OUTAGE + " suffices");
         assertSays("README.md", "stopped after " + OUTLAST.toMinutes() + " min,");
         assertSays("docs/spring/jobs.md", "outage of " + outlast, "outage of over " + SHORT_OUTAGE);
         assertSays("docs/spring/jobs.md", "outage of only " + SHORT_OUTAGE);
@@ -52,7 +52,7 @@ class PathTest {
     void the_takeover_between_runs() throws IOException {
         assertSays(
                 "docs/spring/jobs.md",
-                "within " + seconds(POSTGRES.takeoverAfterAnnouncedSilence()) + " between runs",
+                "takes over within " + seconds(POSTGRES.takeoverAfterAnnouncedSilence()),
                 "can take " + seconds(POSTGRES.takeoverAfterSilence()));
     }
 
@@ -63,7 +63,7 @@ class PathTest {
         String shortened = seconds(Duration.ofSeconds(10 * tensOfSeconds));
 
         assertSays("README.md", "waits " + minutes + " min, or " + shortened + " with `outlast = \"30s\"`");
-        assertSays("docs/spring/jobs.md", minutes + " minutes during a run", "that wait is about " + shortened);
+        assertSays("docs/spring/jobs.md", "waits " + minutes + " minutes", "that wait is about " + shortened);
         assertSays("docs/checklist.md", "can wait " + minutes + " minutes", "may wait " + minutes + " minutes");
     }
 
