@@ -377,6 +377,21 @@ class SettingsTest {
     }
 
     @Test
+    void the_variables_that_kubernetes_sets_for_a_service_are_no_typos() {
+        for (String service : List.of("HIGHLANDER", "HIGHLANDER_UI", "HIGHLANDER_IM", "HIGHLANDER_POSTGRES")) {
+            for (String rest : List.of("SERVICE_HOST", "SERVICE_PORT", "SERVICE_PORT_HTTP", "PORT_80_TCP_ADDR")) {
+                environment.put(service + "_" + rest, "1");
+            }
+            environment.put(service + "_PORT", "tcp://10.0.0.1:80");
+        }
+        environment.put("HIGHLANDER_LEASSE", "2s");
+
+        value("run", "lease", List.of());
+
+        assertThat(error()).contains("HIGHLANDER_LEASSE").doesNotContain("_PORT");
+    }
+
+    @Test
     void a_variable_with_two_letters_swapped_is_told_of() {
         environment.put("HIGHLANDER_LEAES", "2s");
 

@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -226,9 +225,11 @@ public final class Settings {
     }
 
     /** Warns only of variables that resemble an option, because other tools use the same prefix. */
-    private void warnOfMisspelt(Collection<String> present) {
+    private void warnOfMisspelt(Set<String> present) {
         for (String variable : new TreeSet<>(present)) {
-            if (variable.startsWith(PREFIX) && !variables.contains(variable)) {
+            if (variable.startsWith(PREFIX)
+                    && !variables.contains(variable)
+                    && !ServiceLinks.isOne(variable, present)) {
                 String rest = variable.substring(PREFIX.length());
                 variables.stream()
                         .sorted()

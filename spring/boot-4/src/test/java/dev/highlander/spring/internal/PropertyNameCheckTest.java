@@ -2,13 +2,19 @@ package dev.highlander.spring.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.spring.HighlanderProperties;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.AbstractEnvironment;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
@@ -59,6 +65,31 @@ class PropertyNameCheckTest {
                         .distinct())
                 .hasSizeGreaterThan(30)
                 .allSatisfy(name -> assertThat(unknown("variables", name, "x")).isEmpty());
+    }
+
+    /** Relaxed binding reads {@code HIGHLANDER_LEASE_PORT}, of a Service {@code highlander-lease}, as a part of {@code highlander.lease}. */
+    @Test
+    void the_variables_that_kubernetes_sets_for_a_service_are_no_typos_and_change_no_property() {
+        Set<String> services = new TreeSet<>(Set.of("HIGHLANDER", "HIGHLANDER_UI", "HIGHLANDER_CLUSTER_PEERS"));
+        PropertyNameCheck.KNOWN.forEach(name -> services.add(
+                "HIGHLANDER_" + name.split("[.]", -1)[0].replace('-', '_').toUpperCase(Locale.ROOT)));
+        Map<String, Object> variables = new HashMap<>();
+        for (String service : services) {
+            for (String rest :
+                    List.of("SERVICE_HOST", "SERVICE_PORT", "SERVICE_PORT_HTTP", "PORT", "PORT_80_TCP_ADDR")) {
+                variables.put(service + "_" + rest, "tcp://10.0.0.1:80");
+            }
+        }
+        ConfigurableEnvironment environment = new AbstractEnvironment() {};
+        environment.getPropertySources().addFirst(new SystemEnvironmentPropertySource("systemEnvironment", variables));
+
+        assertThat(new PropertyNameCheck(environment).unknown()).isEmpty();
+        assertThat(Binder.get(environment).bindOrCreate("highlander", HighlanderProperties.class))
+                .isEqualTo(new Binder().bindOrCreate("highlander", HighlanderProperties.class));
+        assertThat(DeclaredProperties.names())
+                .noneMatch(name -> Binder.get(environment)
+                        .bind(name, DeclaredProperties.asText(name))
+                        .isBound());
     }
 
     private static Map<String, String> unknown(String source, String name, Object value) {
