@@ -83,7 +83,7 @@ class ArchitectureTest {
             PARALLEL);
 
     private static final String MACHINES = "dev\\.highlander\\.("
-            + "internal\\.singleton\\.(SingletonMachine|StopRules|ProgressWatch|HaltReprieve|LeaseDisturbances|report\\.(FailureSeries|TransactionSearch))"
+            + "internal\\.singleton\\.(SingletonMachine|StopRules|ProgressWatch|HaltReprieve|LeaseDisturbances|report\\.(FailureSeries|LostWaits|TransactionSearch))"
             + "|internal\\.\\w+\\.((Location|Move|Placement|Request|Standstill)Machine|StandstillRecords|PauseCopy|RollCall|WindDown|LastHolder|NodeNames|Balance|Mobility|FailingKeys|Failures)"
             + "|internal\\.shared\\.Gossip" + "|internal\\.supervisor\\.OutageStop"
             + "|internal\\.reservation\\.(Reservation(Machine|Wait|Action|Status)?|TallyMachine|WaitTally|ReclaimMachine)"

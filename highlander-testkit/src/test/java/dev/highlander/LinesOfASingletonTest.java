@@ -22,6 +22,7 @@ import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -95,6 +96,31 @@ class LinesOfASingletonTest {
         stage.time.advance(Duration.ofSeconds(1));
 
         assertThat(lines.take()).singleElement().asString().startsWith("INFO child, other: starting in at least 5 s,");
+    }
+
+    @Test
+    void waits_that_keep_ending_with_a_lost_key_are_one_warning_for_all_keys() {
+        Key other = Key.of("other");
+        stage.start(puppets.spec());
+        stage.highlander.start(other, puppets.spec());
+        stage.time.runUntilIdle();
+
+        assertThat(warningsOfLostWaits(Stage.KEY, other)).isEmpty();
+        assertThat(warningsOfLostWaits(Stage.KEY, other))
+                .singleElement()
+                .asString()
+                .contains("child: ", "CPU", "SQL tables", "proxy");
+        assertThat(warningsOfLostWaits(Stage.KEY, other)).isEmpty();
+    }
+
+    private List<String> warningsOfLostWaits(Key... keys) {
+        List<FakeHold> holds = Stream.of(keys)
+                .map(key -> stage.locks.grantUnsettled(key, Duration.ofMillis(12_500)))
+                .toList();
+        stage.time.advance(Duration.ofSeconds(3));
+        holds.forEach(hold -> hold.lose(Loss.EXPIRED));
+        stage.time.advance(Duration.ofSeconds(1));
+        return lines.take().stream().filter(line -> line.startsWith("WARNING")).toList();
     }
 
     @Test

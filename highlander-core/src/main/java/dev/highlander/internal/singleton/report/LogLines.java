@@ -34,6 +34,12 @@ final class LogLines {
     private static final String FROZEN =
             "The stop did not get its whole outageGrace, because this process was frozen or its clock jumped. Look for a paused machine or a long garbage collection.";
 
+    static final String LOST_WAITS =
+            "can't start here, because this node lost the key twice in a row while it waited to start, and each loss begins the wait anew."
+                    + " If this process is often frozen, as in a container that gets the CPU only during requests, let it always have the"
+                    + " CPU, or use SQL tables as the lock service. Otherwise look for a proxy, a firewall or a script that keeps ending its"
+                    + " connection, or for a lock service that keeps stalling. This is logged only once, for the first such key.";
+
     private LogLines() {}
 
     /**

@@ -2,6 +2,7 @@ package dev.highlander.internal.singleton.report;
 
 import dev.highlander.internal.request.Sentences;
 import dev.highlander.internal.singleton.SingletonView;
+import dev.highlander.lock.Key;
 import dev.highlander.lock.Locks;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.Command;
@@ -37,6 +38,9 @@ public final class NodeLog {
 
     /** The settles that have proved not to be brief, until they are logged. Used on {@link #events}. */
     private final Map<SingletonView, Settle> unloggedSettles = new LinkedHashMap<>();
+
+    /** Used on {@link #events}. */
+    private boolean hasWarnedOfLostWaits;
 
     /** {@code graceWarnings} is a thread-safe set of the reasons that were logged. It may be older than {@code events}. */
     public NodeLog(
@@ -88,6 +92,14 @@ public final class NodeLog {
                     + (canLoseKey ? ", so a slow stop in an outage can halt the JVM. " : ". ") + why
                     + " This is logged only for the first such key.";
             post(canLoseKey ? Level.WARNING : Level.INFO, text);
+        }
+    }
+
+    /** Warns only once, because the cause affects all keys of the node alike. */
+    void warnOfLostWaits(Key key) {
+        if (!hasWarnedOfLostWaits) {
+            hasWarnedOfLostWaits = true;
+            log.log(Level.WARNING, key + ": " + LogLines.LOST_WAITS);
         }
     }
 

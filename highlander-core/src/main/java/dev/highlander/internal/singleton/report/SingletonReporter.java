@@ -83,6 +83,9 @@ public final class SingletonReporter implements Reports {
     private boolean failsToReserve;
 
     /** Used on the thread of listeners. */
+    private final LostWaits lostWaits = new LostWaits();
+
+    /** Used on the thread of listeners. */
     private boolean hasCheckedFastTakeover;
 
     /** {@code decisions} only orders lines after the decisions that are under way. */
@@ -294,6 +297,9 @@ public final class SingletonReporter implements Reports {
                     node);
             LogLines.changed(transition, wait, whyStepDown)
                     .ifPresent(line -> write(log, line.level(), line.text(), line.cause()));
+            if (lostWaits.isRepeatedBy(transition.from(), transition.to(), transition.reason(), transition.at())) {
+                nodeLog.warnOfLostWaits(key);
+            }
             if (transition.to() == State.SETTLING) {
                 checkFastTakeover();
                 wait.ifPresent(length -> later(BRIEF_NANOS, () -> {
