@@ -72,12 +72,13 @@ final class LeaseStore implements Store, ReservingStore {
 
     @Override
     public Optional<Item> replace(String shelf, Item old, Content content) {
-        Object patch = Leases.replacement(shelf, old, content);
+        boolean isLife = old.name().startsWith(LIFE);
+        Object patch = isLife ? Leases.heartbeat(shelf, old, content) : Leases.replacement(shelf, old, content);
         Reply reply = api.send("PATCH", leases + "/" + old.name(), ApiClient.JSON_PATCH, patch, api.deadline());
         if (reply.isConflict() || reply.isMissing(old.name())) {
             return Optional.empty();
         }
-        if (old.name().startsWith(LIFE)) {
+        if (isLife) {
             unpatched = reply.isSuccess() ? Optional.empty() : Optional.of(old.name());
         }
         return Optional.of(written(shelf, reply, "patch"));

@@ -7,6 +7,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -70,7 +71,7 @@ final class Leases {
     }
 
     /** Returns a JSON patch that keeps the fields of other programs. A {@code PUT} could create a deleted Lease again. */
-    static Object replacement(String shelf, Item old, Content content) {
+    static List<Object> replacement(String shelf, Item old, Content content) {
         Json version = Json.parse(old.version());
         return List.of(
                 step("test", "/metadata/uid", old.birth()),
@@ -79,6 +80,16 @@ final class Leases {
                 step("add", "/metadata/labels", merged(version.at("labels"), Map.of(SHELF, shelf))),
                 step("add", "/metadata/annotations", merged(version.at("annotations"), annotations(content))),
                 step("add", "/spec", merged(version.at("spec"), spec(content))));
+    }
+
+    /**
+     * Like {@link #replacement}, but also clears the server's list of who wrote which field, which each heartbeat would carry to every node.
+     * Only a list with one empty entry clears it. Other programs may rely on that list, so use this only for a Lease that is not shared.
+     */
+    static List<Object> heartbeat(String shelf, Item old, Content content) {
+        List<Object> steps = new ArrayList<>(replacement(shelf, old, content));
+        steps.add(step("add", "/metadata/managedFields", List.of(Map.of())));
+        return steps;
     }
 
     static Object deletion(Item old) {

@@ -60,6 +60,21 @@ class LeaseStoreTest extends Scene {
     }
 
     @Test
+    void only_a_heartbeat_loses_the_list_of_who_wrote_which_field() {
+        Item life = store.create(SHELF, "highlander-run-1", content(1)).orElseThrow();
+        for (int written = 2; written <= 3; written++) {
+            life = store.replace(SHELF, life, content(written)).orElseThrow();
+
+            assertThat(life.content()).isEqualTo(content(written));
+            assertThat(leases(tenant, life.name()).get(0).at("metadata").fields())
+                    .doesNotContainKey("managedFields");
+        }
+
+        assertThat(store.replace(SHELF, first, content(2))).isPresent();
+        assertThat(leases(tenant, "record").get(0).at("metadata").fields()).containsKey("managedFields");
+    }
+
+    @Test
     void an_invalid_value_is_not_taken_for_a_conflict() {
         assertThatThrownBy(() -> store.replace(SHELF, first, new Content("", 1, 2, -1, Map.of())))
                 .isInstanceOf(StoreException.class)
