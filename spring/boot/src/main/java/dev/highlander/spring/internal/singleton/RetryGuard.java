@@ -4,6 +4,8 @@ import dev.highlander.Term;
 import dev.highlander.spring.internal.Beans;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.Method;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
@@ -25,8 +27,17 @@ import org.springframework.core.NestedExceptionUtils;
  * <p>This post-processor adds the innermost advice to existing proxies, and creates none. It has no order, so it runs after the
  * post-processors that create proxies.
  */
-public record RetryGuard(ConfigurableListableBeanFactory beans) implements SmartInstantiationAwareBeanPostProcessor {
+public final class RetryGuard implements SmartInstantiationAwareBeanPostProcessor {
     private static final System.Logger LOG = System.getLogger("dev.highlander.spring");
+
+    private final ConfigurableListableBeanFactory beans;
+
+    /** Many beans may share a class, as all repositories of Spring Data do, so a class is searched only once in each context. */
+    private final Map<Class<?>, Boolean> hasRetries = new ConcurrentHashMap<>();
+
+    public RetryGuard(ConfigurableListableBeanFactory beans) {
+        this.beans = beans;
+    }
 
     @Override
     public Object getEarlyBeanReference(Object bean, String name) {
@@ -45,10 +56,10 @@ public record RetryGuard(ConfigurableListableBeanFactory beans) implements Smart
         return bean;
     }
 
-    private static void advise(Advised proxy, SingletonAnnotations annotations) {
+    private void advise(Advised proxy, SingletonAnnotations annotations) {
         Advisor advisor = new DefaultPointcutAdvisor(new Methods(annotations), new Guard(annotations));
         if (Stream.of(proxy.getAdvisors()).anyMatch(each -> each.getAdvice() instanceof Guard)
-                || !AopUtils.canApply(advisor, annotations.type())) {
+                || !applies(advisor, annotations)) {
             return;
         }
         if (proxy.isFrozen()) {
@@ -60,6 +71,13 @@ public record RetryGuard(ConfigurableListableBeanFactory beans) implements Smart
         } else {
             proxy.addAdvisor(advisor);
         }
+    }
+
+    /** Without singletons, only the class decides. With them, the annotation of a {@code @Bean} method may too. */
+    private boolean applies(Advisor advisor, SingletonAnnotations annotations) {
+        return annotations.areThere()
+                ? AopUtils.canApply(advisor, annotations.type())
+                : hasRetries.computeIfAbsent(annotations.type(), type -> AopUtils.canApply(advisor, type));
     }
 
     /** Matches the methods that are singletons, and retried methods that a singleton may call. */
