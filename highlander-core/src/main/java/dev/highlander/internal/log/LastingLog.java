@@ -24,9 +24,9 @@ public final class LastingLog implements System.Logger {
         return "java.logging".equals(log.getClass().getModule().getName()) ? new LastingLog(log) : log;
     }
 
-    /** Says that a framework forwards the lines of a shutdown to its own log. */
-    public static void leaveToFramework() {
-        isForwarded = true;
+    /** Says whether a framework forwards the lines of a shutdown to its own log. */
+    public static void leaveToFramework(boolean forwards) {
+        isForwarded = forwards;
     }
 
     @Override

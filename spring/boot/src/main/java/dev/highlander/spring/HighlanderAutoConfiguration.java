@@ -25,6 +25,7 @@ import dev.highlander.spring.internal.messaging.Receivers;
 import dev.highlander.spring.internal.singleton.OtherContextCheck;
 import dev.highlander.spring.internal.singleton.RetryGuard;
 import dev.highlander.spring.internal.singleton.RunsLifecycle;
+import dev.highlander.spring.internal.singleton.ShutdownLogging;
 import dev.highlander.spring.internal.singleton.SingletonsLifecycle;
 import dev.highlander.spring.internal.singleton.StartFailureLog;
 import dev.highlander.spring.internal.singleton.TransitionEvents;
@@ -115,6 +116,12 @@ public class HighlanderAutoConfiguration {
     @Bean
     static PropertyNameCheck highlanderPropertyNames(ConfigurableEnvironment environment) {
         return new PropertyNameCheck(environment);
+    }
+
+    /** Static, because a post-processor must exist before all other beans. */
+    @Bean
+    static ShutdownLogging highlanderShutdownLogging() {
+        return new ShutdownLogging();
     }
 
     /** Not a post-processor, because a test's dynamic properties may have no values that early. */

@@ -153,7 +153,6 @@ public final class SingletonsLifecycle
         if (!beans.getBean(HighlanderProperties.class).enabled()) {
             return; // a build ahead of time has this bean even then
         }
-        ShutdownLogging.carry();
         SingletonBeans.Found all = SingletonBeans.find(beans, highlander, timeoutOfSpring, anewEachTerm);
         List<SingletonBean> found = all.singletons();
         for (SingletonBean singleton : found) {
