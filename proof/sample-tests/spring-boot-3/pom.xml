@@ -146,6 +146,8 @@
           <excludes>
             <exclude>**/ScheduledJobsIT</exclude>
             <exclude>**/TwinsIT</exclude>
+            <exclude>**/RedeployIT</exclude>
+            <exclude>**/DatadogIT</exclude>
           </excludes>
         </configuration>
       </plugin>

@@ -211,4 +211,39 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Only DatadogIT needs this agent, so CI does not download it. -->
+    <profile>
+      <id>drills</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>datadog</id>
+                <goals>
+                  <goal>copy</goal>
+                </goals>
+                <phase>pre-integration-test</phase>
+                <configuration>
+                  <artifactItems>
+                    <artifactItem>
+                      <groupId>com.datadoghq</groupId>
+                      <artifactId>dd-java-agent</artifactId>
+                      <version>1.68.1</version>
+                    </artifactItem>
+                  </artifactItems>
+                  <outputDirectory>${project.build.directory}/datadog</outputDirectory>
+                  <stripVersion>true</stripVersion>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

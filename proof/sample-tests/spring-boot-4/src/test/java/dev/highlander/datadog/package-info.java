@@ -1,0 +1,5 @@
+/** An application under Datadog's Java agent. */
+@NullMarked
+package dev.highlander.datadog;
+
+import org.jspecify.annotations.NullMarked;
