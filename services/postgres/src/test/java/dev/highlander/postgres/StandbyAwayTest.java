@@ -46,7 +46,7 @@ final class StandbyAwayTest {
             nodes.start(nodes.open("b"), Key.of("relay"));
             await("a token made in advance")
                     .atMost(Nodes.TIMEOUT)
-                    .until(() -> Files.readString(server.logFile()).contains(": select (("));
+                    .until(() -> Files.readString(server.logFile()).contains("*/ select (("));
             server.setting("synchronous_standby_names", "away");
             nodes.execute("checkpoint"); // Commits wait only once the checkpointer has read the setting.
 

@@ -140,10 +140,10 @@ public final class Admission {
         }
         mark.take(connection, batch); // first, because a holder that sees a node without the mark may stop its run
         takeLeaseLock(batch, otherLease);
-        batch.add(Sql.EMIT); // a start needs this function, so its refusal should show before a key is taken
         listening(settings.channel()).forEach(batch::add);
         LedgerAdmission ledger = new LedgerAdmission(connection, settings, timeline);
         ledger.prepare(batch);
+        ForcedFlush.probe(batch); // a start needs this, so a refusal should show before a key is taken
         batch.sendOnce();
         Places known = Objects.requireNonNull(places);
         return new Admitted(backend, timeline, known, serverStart, ledger.admit(known.database(), migrations));

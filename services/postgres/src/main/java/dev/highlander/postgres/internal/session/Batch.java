@@ -102,7 +102,7 @@ final class Batch {
     }
 
     private void execute(List<Step> some) throws SQLException, RefusedException {
-        StringJoiner sql = new StringJoiner(";\n");
+        StringJoiner sql = new StringJoiner(";"); // no blank may come before a comment for Pgpool-II
         List<Object> parameters = new ArrayList<>();
         for (Step step : some) {
             sql.add(step.sql);

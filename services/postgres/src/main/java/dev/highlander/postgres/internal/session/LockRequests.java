@@ -73,7 +73,8 @@ final class LockRequests {
         this.begin = Sql.begin(timeline);
         this.token = Sql.token(timeline);
         String ofLedger = ledger == null ? "" : ledger.checkColumns();
-        this.check = Sql.beat(ofLedger, settings.synchronous() ? Sql.SYNCHRONOUSLY : "");
+        String plainCheck = Sql.beat(ofLedger, "");
+        this.check = settings.synchronous() ? ForcedFlush.after(plainCheck) : plainCheck;
         this.announcedCheck = Sql.beat(ofLedger, Sql.SAYING);
         this.nodesLock = Channels.nodes(settings.namespace());
         this.beatRoom = new NotifyCapacity(connection, settings);
@@ -245,7 +246,7 @@ final class LockRequests {
         }
         tokenBeforeSpare = last;
         PreparedStatement statement = connection.prepare(token);
-        try (ResultSet row = statement.executeQuery()) {
+        try (ResultSet row = ForcedFlush.execute(statement)) {
             row.next();
             spareToken = row.getLong(1);
         }
@@ -371,7 +372,7 @@ final class LockRequests {
         boolean good;
         boolean readOnly;
         boolean hasRoom;
-        try (ResultSet row = statement.executeQuery()) {
+        try (ResultSet row = ForcedFlush.execute(statement)) {
             good = row.next() && row.getBoolean(1);
             readOnly = row.getBoolean(2);
             seeTaken(row.getLong(3));

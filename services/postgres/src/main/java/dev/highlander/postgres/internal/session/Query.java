@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 import org.postgresql.core.BaseStatement;
 import org.postgresql.core.QueryExecutor;
+import org.postgresql.core.TransactionState;
 import org.postgresql.jdbc.PgConnection;
 import org.postgresql.jdbc.PreferQueryMode;
 import org.postgresql.util.PGobject;
@@ -45,6 +46,11 @@ public final class Query {
         if (driver.getPrepareThreshold() < 0) {
             driver.setPrepareThreshold(1);
         }
+    }
+
+    /** Whether the server's latest reply says that a transaction is open or has failed. */
+    static boolean isInTransaction(Connection connection) throws SQLException {
+        return driverOf(connection).getTransactionState() != TransactionState.IDLE;
     }
 
     /** Some wrappers unwrap only to an interface. */

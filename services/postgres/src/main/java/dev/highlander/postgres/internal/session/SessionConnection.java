@@ -108,7 +108,7 @@ public final class SessionConnection {
     /** Reads rows of two columns: a 1-based index into {@code locks}, and the token of that lock's term. */
     Reply tokens(PreparedStatement statement, List<LockId> locks) throws SQLException, RefusedException {
         Map<LockId, Long> tokens = new HashMap<>();
-        try (ResultSet rows = statement.executeQuery()) {
+        try (ResultSet rows = ForcedFlush.execute(statement)) {
             while (rows.next()) {
                 tokens.put(locks.get(rows.getInt(1) - 1), rows.getLong(2));
             }

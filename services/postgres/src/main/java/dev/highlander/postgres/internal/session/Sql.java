@@ -88,18 +88,21 @@ public final class Sql {
     /**
      * Makes the token of each term from the timeline of the server's log and the transaction number, so tokens also grow
      * across promotions. After a crash, the server could reuse the number of a transaction that wrote nothing. So the
-     * statement emits a message, which forces a flush and a wait for the synchronous standbys. If the session holds none of
-     * the locks, the statement emits nothing and does not wait.
+     * statement forces a flush and a wait for the synchronous standbys. If the session holds none of the locks, the statement
+     * makes no token and does not wait.
      */
     static String begin(Timeline timeline) {
-        return "with held as materialized (select k.* from " + LOCKS + HELD + ") select k.i, t.token from held k, ("
-                + token(timeline) + " where exists (select from held) offset 0) t";
+        return ForcedFlush.afterAnyToken("with held as materialized (select k.* from " + LOCKS + HELD
+                + ") select k.i, t.token from held k, (" + selectToken(timeline) + " where exists (select from held) offset 0) t");
     }
 
     /** Makes a token like {@link #begin} does, but without a lock, for a later term. */
     static String token(Timeline timeline) {
-        return "select ((" + timeline.sql() + " - 1) << 44) | pg_current_xact_id()::text::bigint as token,"
-                + " pg_logical_emit_message(true, 'highlander', 'run')";
+        return ForcedFlush.after(selectToken(timeline));
+    }
+
+    private static String selectToken(Timeline timeline) {
+        return "select ((" + timeline.sql() + " - 1) << 44) | pg_current_xact_id()::text::bigint as token";
     }
 
     public static final String RUN = "select k.i, pg_notify(?, 'run ' || " + NAME
@@ -162,9 +165,6 @@ public final class Sql {
                     + " and l.mode = 'ShareLock' and l.classid = ?::int::oid and l.objsubid = 2) as nodes,"
                     + " pg_notification_queue_usage() as queue";
 
-    /** Makes a check write to the log, so that it waits for the standbys as commits do. */
-    static final String SYNCHRONOUSLY = ", pg_logical_emit_message(true, 'highlander', 'beat')";
-
     /**
      * Rule 10: makes a check send a message. The server queues it when the check commits. That is before the session can lose
      * the locks that the check has seen, so the next holder hears it before its own mark.
@@ -184,15 +184,14 @@ public final class Sql {
             + " current_setting('server_version'), pg_is_in_recovery(), current_setting('transaction_read_only')::bool,"
             + " (select count(*) from pg_locks l where " + OURS + "), current_setting('synchronous_standby_names')";
 
-    /** The message is outside of the transaction, so it waits for no standby. */
-    static final String EMIT = "select pg_logical_emit_message(false, 'highlander', 'connected')" + AT_ONCE;
-
     /**
      * No idle timeout runs while the server has received only a part of a request. From Postgres 17 on, the timeout for
-     * transactions ends such a session. The names are qualified, because this may run before the search path is set.
+     * transactions ends such a session. A failed {@link ForcedFlush} is idle in its transaction until the rollback arrives. The
+     * names are qualified, because this may run before the search path is set.
      */
     static final String LIMIT_SILENCE = "select pg_catalog.set_config(name, ?, false) from pg_catalog.pg_settings"
-            + " where name operator(pg_catalog.=) any ('{idle_session_timeout, transaction_timeout}')";
+            + " where name operator(pg_catalog.=)"
+            + " any ('{idle_session_timeout, idle_in_transaction_session_timeout, transaction_timeout}')";
 
     static final String IF_BACKEND_IS = " and pg_catalog.pg_backend_pid() operator(pg_catalog.=) ?";
 

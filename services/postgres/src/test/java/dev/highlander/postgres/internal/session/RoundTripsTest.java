@@ -167,9 +167,9 @@ final class RoundTripsTest {
         if (sql.contains("'highlander_jobs'")) {
             return "reservation";
         }
-        if (sql.startsWith("select ((")) {
+        if (sql.equals(Sql.token(Timeline.OF_LOG))) {
             return "token";
         }
-        return sql.startsWith("with held as materialized") ? "begin" : sql;
+        return sql.contains("with held as materialized") ? "begin" : sql;
     }
 }

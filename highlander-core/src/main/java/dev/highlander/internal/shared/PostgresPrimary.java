@@ -1,0 +1,25 @@
+package dev.highlander.internal.shared;
+
+/**
+ * The SQL by which both lock services on Postgres keep their reads away from replicas. A replica that lags behind would show a reserved key
+ * as free, or a tick that has begun as still due.
+ */
+public final class PostgresPrimary {
+    /**
+     * Makes Pgpool-II send a statement to the primary. By default it balances reads, and routes each statement of a round trip alone. Not
+     * even a blank may come before this comment.
+     */
+    public static final String ROUTE = "/*NO LOAD BALANCE*/ ";
+
+    /**
+     * Ends a query, and makes it fail on a replica with SQLSTATE 25006, as a write does. This protects against the proxies that ignore
+     * {@link #ROUTE}. The server evaluates an offset even if the query has no rows.
+     *
+     * <p>The subquery keeps the planner from calling {@code txid_current}, which would use up a transaction number on the primary. The
+     * offset is 0 if the replica is promoted between the two calls.
+     */
+    public static final String OR_FAIL =
+            " offset (select case when pg_catalog.pg_is_in_recovery() then 0 * pg_catalog.txid_current() end)";
+
+    private PostgresPrimary() {}
+}

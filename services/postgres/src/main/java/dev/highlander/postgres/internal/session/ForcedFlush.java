@@ -1,0 +1,72 @@
+package dev.highlander.postgres.internal.session;
+
+import dev.highlander.internal.shared.PostgresPrimary;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.List;
+
+/**
+ * Makes the commit of a query wait for the disk and the synchronous standbys. The server waits only if the transaction has written to its
+ * log, and a logical message is the one write that needs no table and no privilege.
+ *
+ * <p>Some consumers of changes fail on such a message, or lose rows. So it is written after a savepoint and rolled back: logical decoding
+ * then drops it, and the commit still waits. A {@code do} block could do the same without {@code begin}, but a role may lack PL/pgSQL.
+ */
+final class ForcedFlush {
+    private static final String EMIT = "select pg_catalog.pg_logical_emit_message(true, 'highlander', '')";
+
+    private ForcedFlush() {}
+
+    /** Returns {@code query} in a transaction whose commit waits. It takes one round trip, and only {@link #execute} may send it. */
+    static String after(String query) {
+        return transaction(query, EMIT);
+    }
+
+    /** Like {@link #after}, but the commit waits only if {@code query} has asked for the number of its transaction. */
+    static String afterAnyToken(String query) {
+        return transaction(query, EMIT + " where pg_catalog.pg_current_xact_id_if_assigned() is not null");
+    }
+
+    /**
+     * Shows whether the server refuses one of the statements, and waits for nothing. This commits the earlier statements of {@code batch}.
+     * The session must end if the batch fails.
+     */
+    static void probe(Batch batch) {
+        statements("select true" + Sql.AT_ONCE, EMIT).forEach(batch::add);
+    }
+
+    private static String transaction(String query, String emit) {
+        return String.join(";", statements(query, emit));
+    }
+
+    /** Pgpool-II would also run the transaction on a replica, and wait for that. */
+    private static List<String> statements(String query, String emit) {
+        return List.of(
+                PostgresPrimary.ROUTE + "begin",
+                PostgresPrimary.ROUTE + query,
+                PostgresPrimary.ROUTE + "savepoint highlander",
+                PostgresPrimary.ROUTE + emit,
+                PostgresPrimary.ROUTE + "rollback to savepoint highlander",
+                PostgresPrimary.ROUTE + "commit");
+    }
+
+    /**
+     * Like {@link PreparedStatement#executeQuery}, but also accepts a transaction of this class. After an error, the server skips the commit.
+     * So this method rolls back, because the session may go on with its other keys.
+     */
+    static ResultSet execute(PreparedStatement statement) throws SQLException {
+        try {
+            if (!statement.execute()) { // "begin" has no rows
+                statement.getMoreResults();
+            }
+            return statement.getResultSet();
+        } catch (SQLException e) {
+            Problems.rethrowIfOfConnection(e);
+            if (Query.isInTransaction(statement.getConnection())) {
+                Query.run(statement.getConnection(), PostgresPrimary.ROUTE + "rollback");
+            }
+            throw e;
+        }
+    }
+}
