@@ -52,6 +52,8 @@ import org.jspecify.annotations.Nullable;
  */
 public class JobMachine {
     private static final long READ_AGAIN_MILLIS = 500;
+    private static final long FIRST_PAUSE_MILLIS = 1000;
+    private static final long LONGEST_PAUSE_MILLIS = 4000;
     /** A write that takes no longer than this, or than the lease, has met no outage. Lock files have no lease. */
     private static final long SLOW_WRITE_MILLIS = 5000;
 
@@ -71,8 +73,13 @@ public class JobMachine {
     private @Nullable JobRecord record;
     private boolean dirty;
     private boolean writing;
-    /** Whether the write that is under way has failed, and is being repeated. */
+    /** Whether a write has failed, or has conflicted again, and its repetition has no answer yet. */
     private boolean isRefused;
+
+    /** The pause after the next conflict. It is 0 unless the latest write has conflicted too. */
+    private long nextPauseMillis;
+    /** The end of the latest pause. */
+    private long writeAt;
 
     private boolean hasWritten;
 
@@ -187,6 +194,7 @@ public class JobMachine {
     public void written(boolean mayBegin, long now) {
         writing = false;
         isRefused = false;
+        nextPauseMillis = 0;
         hasWritten = true;
         unstoredSuccess = dirty ? unstoredSuccess : null;
         actions.addAll(unconfirmed);
@@ -240,7 +248,7 @@ public class JobMachine {
     /** Answers a write that found another record than the one it expected. It {@code isOlder} if the store has lost writes. */
     public void conflict(Optional<JobRecord> stored, boolean isOlder, long now) {
         writing = false;
-        isRefused = false;
+        pauseIfRepeated(now);
         takeBackBeginning();
         if (stored.filter(this::isOfLaterTerm).isPresent()) {
             actions.add(new JobAction.Superseded(stored.get().term()));
@@ -262,6 +270,16 @@ public class JobMachine {
                 change(present().withRetryAt(other.retryAt() == present().retryAt() ? other.retryAt() : NEVER));
             });
         }
+    }
+
+    /**
+     * One conflict is usually over with the next write. But each write conflicts as long as reads show an outdated record, as those from a
+     * lagging replica do. Meanwhile the job leaves the queue, as if its write had failed.
+     */
+    private void pauseIfRepeated(long now) {
+        isRefused = nextPauseMillis > 0;
+        writeAt = isRefused ? now + nextPauseMillis : 0;
+        nextPauseMillis = isRefused ? Math.min(2 * nextPauseMillis, LONGEST_PAUSE_MILLIS) : FIRST_PAUSE_MILLIS;
     }
 
     /** Reports that the store may have lost writes. The record is written again, because the next term needs it as proof. */
@@ -393,7 +411,7 @@ public class JobMachine {
         } else if (record != null && beginning == null && isHeld) {
             plan(turn, now);
         }
-        if (dirty && !writing && mayWrite()) {
+        if (dirty && !writing && now >= writeAt && mayWrite()) {
             dirty = false;
             writing = true;
             if (pendingStop == PendingStop.UNWRITTEN) {
@@ -415,6 +433,7 @@ public class JobMachine {
         long jump = lastNow - now;
         readAt = readAt == NEVER ? NEVER : readAt - jump;
         patientUntil = patientUntil == NEVER ? NEVER : patientUntil - jump;
+        writeAt -= jump;
         endedAt = Math.min(endedAt, now);
         hasClockGoneBack = true;
     }
@@ -470,7 +489,7 @@ public class JobMachine {
 
     /** The answer to a write that is under way would be taken for the answer to the write of the beginning. */
     boolean isReady(Turn turn) {
-        return running == null && turn == Turn.FREE && !writing;
+        return running == null && turn == Turn.FREE && !writing && !isRefused;
     }
 
     private void beginNext(long now) {
@@ -528,7 +547,8 @@ public class JobMachine {
     public long wakeAt() {
         JobRecord known = record;
         boolean plans = stopping == null && beginning == null && isHeld && dueWith != Turn.QUEUED;
-        return known != null && plans ? backlog.wakeAt(known, running, lastNow) : readAt;
+        long next = known != null && plans ? backlog.wakeAt(known, running, lastNow) : readAt;
+        return writeAt > lastNow ? Math.min(next, writeAt) : next;
     }
 
     /** Whether this job leaves the turn to the other jobs of its group. */

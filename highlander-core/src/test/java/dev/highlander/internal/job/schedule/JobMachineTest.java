@@ -14,6 +14,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.job.JobSpec.Overlap;
 import dev.highlander.job.Schedule;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
@@ -272,6 +274,43 @@ class JobMachineTest {
 
         assertThat(job.runNow()).isEqualTo(ManualRunAnswer.NOT_HERE);
         assertThat(job.until(200).started).isEmpty();
+    }
+
+    @Test
+    void a_write_that_conflicts_again_and_again_is_repeated_after_growing_pauses() {
+        OneJob job = new OneJob(EACH_MINUTE);
+        JobRecord outdated = job.record();
+        job.isStoreSlow = true;
+        job.until(60);
+
+        List<Long> seconds = new ArrayList<>();
+        for (long second = 60; second < 72; second++) {
+            for (int round = 0; round < 10 && job.until(second).unanswered != null; round++) {
+                seconds.add(second);
+                job.conflictInSlowStore(outdated);
+            }
+        }
+
+        assertThat(seconds).containsExactly(60L, 60L, 61L, 63L, 67L, 71L);
+        assertThat(job.started).isEmpty();
+        assertThat(job.machine.wantsToBegin()).as("holds up other jobs").isFalse();
+        assertThat(job.machine.isAtRest()).isFalse();
+        assertThat(job.until(75).answer().started).containsExactly("60");
+
+        job.isStoreSlow = true;
+        job.succeed().conflictInSlowStore(outdated);
+        assertThat(job.unanswered).as("the write after a single conflict").isNotNull();
+    }
+
+    @Test
+    void the_pause_after_a_conflict_does_not_grow_if_the_clock_is_set_back() {
+        OneJob job = new OneJob(EACH_MINUTE);
+        JobRecord outdated = job.record();
+        job.isStoreSlow = true;
+        job.until(60).conflictInSlowStore(outdated).conflictInSlowStore(outdated);
+
+        assertThat(job.leapTo(30).unanswered).isNull();
+        assertThat(job.until(31).unanswered).isNotNull();
     }
 
     @Test

@@ -194,6 +194,12 @@ final class OneJob {
         return on(() -> machine.conflict(stored, isOlder, now));
     }
 
+    /** Answers the write that waits with an older record. The next write waits too. */
+    OneJob conflictInSlowStore(JobRecord older) {
+        unanswered = null;
+        return on(() -> machine.conflict(Optional.of(older), true, now));
+    }
+
     OneJob turn(Turn next) {
         turn = next;
         return step();
