@@ -22,4 +22,9 @@ public final class PostgresPrimary {
             " offset (select case when pg_catalog.pg_is_in_recovery() then 0 * pg_catalog.txid_current() end)";
 
     private PostgresPrimary() {}
+
+    /** Returns {@code query} with both {@link #ROUTE} and {@link #OR_FAIL}. */
+    public static String only(String query) {
+        return ROUTE + query + OR_FAIL;
+    }
 }

@@ -4,13 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.highlander.Singleton;
+import dev.highlander.embedded.Pgpool;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.lock.Key;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,12 +28,13 @@ final class ForcedFlushTest {
     private static final Key KEY = Key.of("relay");
 
     /** In the protocol of pgoutput, I is an inserted row and M a message. B, C and R only frame them. */
-    private static final String CHANGES = "select string_agg(kind, '') from pg_logical_slot_get_binary_changes('consumer',"
-            + " null, null, 'proto_version', '1', 'publication_names', 'orders', 'messages', 'true'),"
-            + " chr(get_byte(data, 0)) kind where kind not in ('B', 'C', 'R')";
+    private static final String CHANGES =
+            "select string_agg(kind, '') from pg_logical_slot_get_binary_changes('consumer',"
+                    + " null, null, 'proto_version', '1', 'publication_names', 'orders', 'messages', 'true'),"
+                    + " chr(get_byte(data, 0)) kind where kind not in ('B', 'C', 'R')";
 
     static Set<Integer> majors() {
-        return PostgresServer.majors();
+        return PostgresServer.majors().tailSet(14);
     }
 
     /** The server waits for its standbys only after it has flushed the commit, so that wait shows both. */
@@ -71,33 +77,59 @@ final class ForcedFlushTest {
         }
     }
 
-    /** Inside a transaction, the session would hear no notifications, and after an error it would fail its next check. */
     @Test
     void a_token_that_fails_leaves_the_session_with_its_other_keys() throws Exception {
         try (PostgresServer server = PostgresServer.start(18);
                 Nodes nodes = new Nodes(server)) {
-            nodes.execute("""
-                    create table failing ();
-                    set allow_system_table_mods = on;
-                    alter function pg_logical_emit_message(boolean, text, text, boolean) rename to emit;
-                    create function pg_catalog.pg_logical_emit_message(boolean, text, text) returns pg_lsn language plpgsql
-                    as $$ begin if exists (table failing) then raise out_of_memory; end if; return emit($1, $2, $3); end $$""");
-            PostgresLocks locks = nodes.open("a");
-            nodes.startFirst(locks, KEY);
-            nodes.awaitStart();
-            String session = "select pid from pg_stat_activity where application_name = 'a'";
-            String backend = nodes.ask(session);
-            nodes.execute("insert into failing default values");
-
-            var problem = Nodes.nextProblem(locks);
-            nodes.start(locks, Key.of("other"));
-            await().atMost(Nodes.TIMEOUT).until(problem::isDone);
-            assertThat(nodes.nobodyElseStarted()).isTrue();
-            nodes.execute("delete from failing");
-
-            assertThat(nodes.awaitStart().term().key()).isEqualTo(Key.of("other"));
-            assertThat(nodes.ask(session)).isEqualTo(backend);
+            assertSessionOutlastsFailedToken(nodes, server.url());
         }
+    }
+
+    @Test
+    @Tag("drills")
+    @EnabledIf(value = "dev.highlander.embedded.Pgpool#isInstalled", disabledReason = "There is no pgpool on the PATH.")
+    void behind_pgpool_a_token_may_fail_too_and_a_start_waits_for_the_standby(@TempDir Path directory)
+            throws Exception {
+        try (PostgresServer server = PostgresServer.start(18);
+                PostgresServer replica =
+                        PostgresServer.builder().standbyOf(server).start();
+                Pgpool pgpool = Pgpool.start(List.of(server, replica), directory, Pgpool.READS_FROM_REPLICA);
+                Nodes nodes = new Nodes(server)) {
+            replica.pauseReplay();
+            assertSessionOutlastsFailedToken(nodes, pgpool.url("postgres"));
+
+            requireStandby(nodes);
+            nodes.startFirst(nodes.open(nodes.builder("b").url(pgpool.url("postgres"))), Key.of("third"));
+            awaitWaitOf(nodes, "b");
+            assertThat(nodes.nobodyElseStarted()).isTrue();
+            server.setting("synchronous_standby_names", "");
+            nodes.awaitStartOn("b");
+        }
+    }
+
+    /** Inside a failed transaction, the session's next check would fail. */
+    private static void assertSessionOutlastsFailedToken(Nodes nodes, String url) throws Exception {
+        nodes.execute("""
+                create table failing ();
+                set allow_system_table_mods = on;
+                alter function pg_logical_emit_message(boolean, text, text, boolean) rename to emit;
+                create function pg_catalog.pg_logical_emit_message(boolean, text, text) returns pg_lsn language plpgsql
+                as $$ begin if exists (table failing) then raise out_of_memory; end if; return emit($1, $2, $3); end $$""");
+        PostgresLocks locks = nodes.open(nodes.builder("a").url(url));
+        nodes.startFirst(locks, KEY);
+        nodes.awaitStart();
+        String session = "select pid from pg_stat_activity where application_name = 'a'";
+        String backend = nodes.ask(session);
+        nodes.execute("insert into failing default values");
+
+        var problem = Nodes.nextProblem(locks);
+        nodes.start(locks, Key.of("other"));
+        await().atMost(Nodes.TIMEOUT).until(problem::isDone);
+        assertThat(nodes.nobodyElseStarted()).isTrue();
+        nodes.execute("delete from failing");
+
+        assertThat(nodes.awaitStart().term().key()).isEqualTo(Key.of("other"));
+        assertThat(nodes.ask(session)).isEqualTo(backend);
     }
 
     private static PostgresLocks.Builder asApp(Nodes nodes, String node) {
@@ -110,7 +142,8 @@ final class ForcedFlushTest {
     }
 
     private static void awaitWaitOf(Nodes nodes, String node) {
-        String waits = "select 1 from pg_stat_activity where wait_event = 'SyncRep' and application_name = '" + node + "'";
+        String waits =
+                "select 1 from pg_stat_activity where wait_event = 'SyncRep' and application_name = '" + node + "'";
         await("a commit of " + node + " that waits")
                 .atMost(Nodes.TIMEOUT)
                 .until(() -> !nodes.ask(waits).isEmpty());

@@ -29,8 +29,9 @@ record BusySessionFinder(Statements sqlExecutor) {
         try {
             return switch (sqlExecutor.dialect()) {
                 case POSTGRES ->
-                    new Reply.BusySessions(
-                            sqlExecutor.queryMap(Sql.of(PostgresSessionQuery.BUSY_SESSIONS), row -> row.getString(2)));
+                    new Reply.BusySessions(sqlExecutor.queryMap(
+                            sqlExecutor.onPrimary(Sql.of(PostgresSessionQuery.BUSY_SESSIONS)),
+                            row -> row.getString(2)));
                 case MYSQL, MARIADB -> busyInProcessList();
                 case SQL_SERVER, ORACLE, H2, HSQLDB, OTHER -> new Reply.BusySessions(Map.of());
             };
@@ -73,7 +74,8 @@ record BusySessionFinder(Statements sqlExecutor) {
 
     /** Throws only errors that concern the locks too, because an exception ends the connection. */
     private static Reply refusalReply(SQLException e) throws SQLException {
-        if (Errors.meaningOf(e) == Errors.Meaning.UNREACHABLE) {
+        Errors.Meaning meaning = Errors.meaningOf(e);
+        if (meaning == Errors.Meaning.UNREACHABLE || meaning == Errors.Meaning.READ_ONLY) {
             throw e;
         }
         return sessionsHiddenReply(Problems.text(e), "Let the user of the locks read the server's list of sessions.");

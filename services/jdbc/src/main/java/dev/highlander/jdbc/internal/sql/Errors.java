@@ -103,6 +103,11 @@ public final class Errors {
         return new SQLException(e.getMessage(), "42S02", e);
     }
 
+    /** Turns an error into one after which the statement is sent again. */
+    static SQLException asUndone(SQLException e) {
+        return new SQLException(e.getMessage(), "40001", e);
+    }
+
     private static boolean isAboutTheConnection(SQLException e) {
         return e instanceof SQLNonTransientConnectionException
                 || e instanceof SQLTransientConnectionException

@@ -18,14 +18,15 @@ public final class JobTable {
     private final TextTable ofKeys;
     private final OutputTable outputs;
 
+    /** For a node. */
     public JobTable(Connection connection, TableLocation location, Namespace namespace) throws SQLException {
-        this(Statements.at(connection, location), namespace);
+        this(Statements.at(connection, location), namespace, true);
     }
 
-    JobTable(Statements statements, Namespace namespace) {
+    JobTable(Statements statements, Namespace namespace, boolean needsPrimary) {
         this.statements = statements;
-        this.texts = new TextTable(statements, SideTable.JOBS, "job_id", KeyId.of(namespace));
-        this.ofKeys = new TextTable(statements, SideTable.JOBS, "job_id", KeyId.ofKeyRecords(namespace));
+        this.texts = new TextTable(statements, SideTable.JOBS, "job_id", KeyId.of(namespace), needsPrimary);
+        this.ofKeys = new TextTable(statements, SideTable.JOBS, "job_id", KeyId.ofKeyRecords(namespace), needsPrimary);
         this.outputs = new OutputTable(statements, namespace);
     }
 

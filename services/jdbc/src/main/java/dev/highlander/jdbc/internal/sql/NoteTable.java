@@ -11,7 +11,7 @@ final class NoteTable {
 
     NoteTable(Statements statements, String namespace) {
         this.statements = statements;
-        this.texts = new TextTable(statements, SideTable.NOTES, "note_id", namespace);
+        this.texts = new TextTable(statements, SideTable.NOTES, "note_id", namespace, false);
     }
 
     /**

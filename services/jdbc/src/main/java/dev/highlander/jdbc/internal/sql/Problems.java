@@ -82,7 +82,10 @@ public final class Problems {
                         "The server at " + where + " can't open that database" + said,
                         "Correct its name in the URL, create it, or grant this user access.");
             case READ_ONLY ->
-                new Problem("READ_ONLY", database + " is read-only" + said, "Connect to the primary server.");
+                new Problem(
+                        "READ_ONLY",
+                        database + " is read-only, or a replica has answered" + said,
+                        "Connect to the primary server, not through a proxy that sends reads to replicas.");
             case LOCKED ->
                 new Problem(
                         "LOCKED",

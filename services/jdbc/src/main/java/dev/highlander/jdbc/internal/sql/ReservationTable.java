@@ -91,7 +91,7 @@ public final class ReservationTable {
 
     private TextTable texts() throws SQLException {
         if (texts == null) {
-            texts = new TextTable(statements.brief(), SideTable.JOBS, "job_id", KeyId.ofKeyRecords(namespace));
+            texts = new TextTable(statements.brief(), SideTable.JOBS, "job_id", KeyId.ofKeyRecords(namespace), true);
         }
         return texts;
     }

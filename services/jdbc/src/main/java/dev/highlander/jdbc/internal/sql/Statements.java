@@ -1,5 +1,6 @@
 package dev.highlander.jdbc.internal.sql;
 
+import dev.highlander.internal.shared.PostgresPrimary;
 import dev.highlander.jdbc.internal.sql.TableSql.Insert;
 import dev.highlander.jdbc.internal.sql.TableSql.Sql;
 import dev.highlander.lock.Lease;
@@ -245,6 +246,11 @@ public record Statements(
         return "'" + account.replaceFirst("@(?=[^@]*$)", "'@'") + "'";
     }
 
+    /** Returns a query that fails if a replica of Postgres answers it. On other databases, it is the same query. */
+    Sql onPrimary(Sql query) {
+        return dialect == Dialect.POSTGRES ? new Sql(query.text() + PostgresPrimary.OR_FAIL, query.values()) : query;
+    }
+
     /** Returns the number of changed rows. */
     long update(Sql sql) throws SQLException {
         return execute(sql, Statement::getUpdateCount);
@@ -400,9 +406,10 @@ public record Statements(
      * driver sends the limits and the statement in one message only if there are no parameters, so the values become literals.
      */
     private <T> T executeOnPostgres(Sql sql, ResultReader<T> result) throws SQLException {
-        StringBuilder text = new StringBuilder("select set_config('lock_timeout', '" + lockWaitMillis() + "', true),"
-                + " set_config('statement_timeout', '" + lease.length().toMillis() + "', true)"
-                + (waitsForStandbys() ? DURABLY : "") + "; ");
+        StringBuilder text = new StringBuilder(
+                PostgresPrimary.ROUTE + "select set_config('lock_timeout', '" + lockWaitMillis() + "', true),"
+                        + " set_config('statement_timeout', '" + lease.length().toMillis() + "', true)"
+                        + (waitsForStandbys() ? DURABLY : "") + ";" + PostgresPrimary.ROUTE);
         String[] parts = sql.text().split("\\?", -1);
         for (int i = 0; i < parts.length; i++) {
             text.append(qualified(parts[i]))

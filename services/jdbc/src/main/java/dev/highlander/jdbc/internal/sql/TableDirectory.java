@@ -197,8 +197,8 @@ public final class TableDirectory {
     public <T> T withJobTable(Namespace namespace, Function<JobTable, T> work) throws InterruptedException {
         return ask(connection -> {
             Statements statements = on(connection);
-            JobTable table = new JobTable(
-                    connection, new TableLocation(statements.dialect(), statements.fullPrefix(), ""), namespace);
+            TableLocation location = new TableLocation(statements.dialect(), statements.fullPrefix(), "");
+            JobTable table = new JobTable(Statements.at(connection, location), namespace, false);
             table.refuseReplica(connector.where());
             return work.apply(table);
         });

@@ -164,7 +164,7 @@ public final class Tables {
                     .query(Sql.of(TableSql.COUNT, count.life()), row -> new Reply.Rows(row.getLong(1)))
                     .get(0);
         } else if (request instanceof Request.ReadOwn own) {
-            return new Reply.Keys(statements.queryMap(sql.readOwn(own), row -> row.getLong(2)));
+            return new Reply.Keys(statements.queryMap(statements.onPrimary(sql.readOwn(own)), row -> row.getLong(2)));
         } else if (request instanceof Request.Settle settle) {
             return rows(Sql.of(sql.settle(), settle.incarnation(), settle.incarnation()));
         } else if (request instanceof Request.Say say) {
@@ -194,7 +194,7 @@ public final class Tables {
         } else if (request instanceof Request.Load) {
             return load();
         } else if (request instanceof Request.CountJobs) {
-            return new Reply.Rows(new JobTable(statements, identity.namespace()).countUsable());
+            return new Reply.Rows(new JobTable(statements, identity.namespace(), true).countUsable());
         } else if (request instanceof Request.ReadNotes) {
             return recall();
         } else if (request instanceof Request.Ask ask) {
@@ -242,7 +242,8 @@ public final class Tables {
     private Reply unmarked() throws SQLException {
         Map<NodeRow, String> names = new HashMap<>();
         for (var node : statements.query(
-                Sql.of(TableSql.POLL_WITH_NAMES), row -> Map.entry(nodeRow(row), AsciiText.read(row.getString(5))))) {
+                statements.onPrimary(Sql.of(TableSql.POLL_WITH_NAMES)),
+                row -> Map.entry(nodeRow(row), AsciiText.read(row.getString(5))))) {
             NodeRow row = node.getKey();
             boolean isMarked = LifeId.isMarked(row.life()) && row.freed() >= 0;
             if (!isMarked

@@ -29,28 +29,32 @@ final class TextTable {
     private final String table;
     private final String idColumn;
     private final String namespace;
+    private final boolean needsPrimary;
     private final String select;
     private final String update;
     private final String delete;
 
-    TextTable(Statements statements, SideTable kind, String idColumn, String namespace) {
+    /** With {@code needsPrimary}, a read fails if a replica of Postgres answers it. */
+    TextTable(Statements statements, SideTable kind, String idColumn, String namespace, boolean needsPrimary) {
         this.statements = statements;
         this.kind = kind;
         this.table = kind.table;
         this.idColumn = idColumn;
         this.namespace = namespace;
+        this.needsPrimary = needsPrimary && statements.dialect() == Dialect.POSTGRES;
         this.select = "select " + idColumn + ", text_kept from " + table + " where namespace_id = ?";
         this.update = "update " + table + " set text_kept = ? where namespace_id = ? and " + idColumn + " = ?";
         this.delete = "delete from " + table + " where namespace_id = ? and " + idColumn + " = ?";
     }
 
     Map<String, String> all() throws SQLException {
-        return statements.queryMap(Sql.of(select, namespace), row -> row.getString(2));
+        return fetch(Sql.of(select, namespace), query -> statements.queryMap(query, row -> row.getString(2)));
     }
 
     long count() throws SQLException {
         Sql count = Sql.of("select count(*) from " + table + " where namespace_id = ?", namespace);
-        return statements.query(count, row -> row.getLong(1)).get(0);
+        return fetch(
+                count, query -> statements.query(query, row -> row.getLong(1)).get(0));
     }
 
     Map<String, String> read(Collection<String> ids) throws SQLException {
@@ -74,11 +78,36 @@ final class TextTable {
             }
             values.add(namespace);
             values.addAll(batch);
-            texts.putAll(statements.queryMap(
+            texts.putAll(fetch(
                     new Sql(sql, values),
-                    row -> Objects.requireNonNullElse(row.getString(2), known.get(row.getString(1)))));
+                    query -> statements.queryMap(
+                            query, row -> Objects.requireNonNullElse(row.getString(2), known.get(row.getString(1))))));
         }
         return texts;
+    }
+
+    private interface Fetch<T> {
+        T by(Sql query) throws SQLException;
+    }
+
+    /** A missing table counts as empty for some callers. A replica may only lack it so far, so the primary has to confirm that. */
+    private <T> T fetch(Sql query, Fetch<T> fetch) throws SQLException {
+        if (!needsPrimary) {
+            return fetch.by(query);
+        }
+        try {
+            return fetch.by(statements.onPrimary(query));
+        } catch (SQLException e) {
+            if (Errors.isMissingTable(e) && existsOnPrimary()) {
+                throw Errors.asUndone(e);
+            }
+            throw e;
+        }
+    }
+
+    private boolean existsOnPrimary() throws SQLException {
+        Sql exists = Sql.of("select 1 where to_regclass(?) is not null", statements.prefix() + table);
+        return !statements.query(statements.onPrimary(exists), row -> true).isEmpty();
     }
 
     /** Returns the result of a read, unless it is empty only because the rows are hidden from this user. */

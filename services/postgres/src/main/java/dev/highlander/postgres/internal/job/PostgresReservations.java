@@ -1,6 +1,7 @@
 package dev.highlander.postgres.internal.job;
 
 import dev.highlander.internal.shared.LockScope;
+import dev.highlander.internal.shared.PostgresPrimary;
 import dev.highlander.internal.shared.PostgresSessionQuery;
 import dev.highlander.internal.shared.ReservationShelf;
 import dev.highlander.internal.shared.SessionQuestion;
@@ -161,7 +162,7 @@ public final class PostgresReservations implements ReservationShelf {
     public Map<String, String> busySessions() {
         List<Map.Entry<String, String>> rows = session.await((mark, on) -> Query.all(
                 on,
-                PostgresSessionQuery.BUSY_SESSIONS,
+                PostgresPrimary.only(PostgresSessionQuery.BUSY_SESSIONS),
                 List.of(),
                 row -> Map.entry(row.getString(1), row.getString(2))));
         return rows.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));

@@ -44,6 +44,7 @@ final class TableFinder {
     private final Namespace namespace;
     private final String hash;
     private final boolean visitor;
+    private final Query.Source source;
     private final boolean needsLedger;
     private final PoolRights pool;
     private final Migrations migrations;
@@ -67,7 +68,7 @@ final class TableFinder {
         NODE,
         /** Uses no table before the ledger exists, because the ledger may get another schema. */
         NODE_WITH_LEDGER,
-        /** Creates no table, and needs only the right to read. */
+        /** Creates no table, needs only the right to read, and may read from a replica. */
         VISITOR
     }
 
@@ -79,6 +80,7 @@ final class TableFinder {
         this.namespace = namespace;
         this.hash = Channels.hash(namespace);
         this.visitor = user == User.VISITOR;
+        this.source = visitor ? Query.Source.ANY : Query.Source.PRIMARY;
         this.needsLedger = user == User.NODE_WITH_LEDGER;
         this.lockMillis = lockMillis;
     }
@@ -229,7 +231,7 @@ final class TableFinder {
         }
         List<TableAccess> all = kind.everywhere(connection);
         for (TableAccess each : all) {
-            if (all.size() > 1 && each.hasRowsOf(connection, hash, lockMillis)) {
+            if (all.size() > 1 && each.hasRowsOf(connection, hash, lockMillis, source)) {
                 return each;
             }
         }
@@ -249,7 +251,7 @@ final class TableFinder {
     private boolean anyHasRows(Connection connection, long waitMillis) throws SQLException, RefusedException {
         for (TableAccess each : kind.everywhere(connection)) {
             for (String suffix : List.of("", PostgresJobRecords.OF_PAUSES, PostgresJobRecords.OF_KEYS)) {
-                if (isUsable(each) && each.hasRowsOf(connection, hash + suffix, waitMillis)) {
+                if (isUsable(each) && each.hasRowsOf(connection, hash + suffix, waitMillis, source)) {
                     return true;
                 }
             }
@@ -330,7 +332,8 @@ final class TableFinder {
     /** Like {@link #use}, for the rows whose column {@code namespace} has this namespace's hash and {@code suffix}. */
     <T> T useTexts(Connection on, String suffix, String privileges, TextUse<T> use)
             throws SQLException, RefusedException {
-        return use(on, privileges, table -> use.of(new TextRows(on, table, "record", hash + suffix, lockMillis)));
+        return use(
+                on, privileges, table -> use.of(new TextRows(on, table, "record", hash + suffix, lockMillis, source)));
     }
 
     private TableAccess lookUp(Connection connection) throws SQLException, RefusedException {

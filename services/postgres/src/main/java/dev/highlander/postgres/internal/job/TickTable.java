@@ -139,7 +139,7 @@ final class TickTable {
             all.add(TableAccess.of(connection, SideTables.TICKS.in(other)));
         }
         for (TableAccess each : all) {
-            if (each.hasRowsOf(connection, settings.namespace().name(), lockMillis)) {
+            if (each.hasRowsOf(connection, settings.namespace().name(), lockMillis, Query.Source.PRIMARY)) {
                 return each.table();
             }
         }

@@ -11,8 +11,8 @@ public final class ProtocolProblems {
     public static Problem inRecovery() {
         return new Problem(
                 "IN_RECOVERY",
-                "The server is a standby or is recovering, so its locks do not exclude nodes on the primary.",
-                "Connect to the primary (in a URL with several hosts: targetServerType=primary).");
+                "The server is a standby or is recovering, so its locks do not exclude nodes on the primary, and its records may be outdated.",
+                "Connect to the primary (in a URL with several hosts: targetServerType=primary), not through a proxy that sends reads to replicas.");
     }
 
     public static Problem leaseDiffers(Lease ours, long theirsMillis) {

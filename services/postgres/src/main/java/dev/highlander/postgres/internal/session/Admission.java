@@ -1,5 +1,6 @@
 package dev.highlander.postgres.internal.session;
 
+import dev.highlander.internal.shared.PostgresPrimary;
 import dev.highlander.lock.Lease;
 import dev.highlander.postgres.internal.protocol.Intervals;
 import dev.highlander.postgres.internal.protocol.ProtocolProblems;
@@ -286,7 +287,7 @@ public final class Admission {
                 throw new RefusedException(Problems.locksNotShown());
             }
         });
-        batch.ask(Sql.OTHER_LEASE, List.of(nodes, lease, lease), row -> {
+        batch.ask(PostgresPrimary.only(Sql.OTHER_LEASE), List.of(nodes, lease, lease), row -> {
             if (row.next()) {
                 refuseOther(row.getInt(1), otherLease);
             }

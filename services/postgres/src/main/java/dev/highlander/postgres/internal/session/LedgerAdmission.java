@@ -1,5 +1,6 @@
 package dev.highlander.postgres.internal.session;
 
+import dev.highlander.internal.shared.PostgresPrimary;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Namespace;
 import dev.highlander.postgres.internal.protocol.Lineage;
@@ -61,7 +62,7 @@ public final class LedgerAdmission {
     /** Adds the statements that need not know the table. Send them before {@link #admit}. */
     void prepare(Batch batch) {
         String name = LedgerTable.nameOf(namespace);
-        batch.ask(Sql.LEDGERS, List.of(name), rows -> {
+        batch.ask(PostgresPrimary.only(Sql.LEDGERS), List.of(name), rows -> {
             while (rows.next()) {
                 ledgers.add(found(rows, name));
             }
@@ -290,7 +291,7 @@ public final class LedgerAdmission {
         String look =
                 "select tableoid::bigint, lease_millis, ((system_id, timeline) = (?, ?)) is true, (key = tableoid::text) is true from "
                         + table.sql() + " where objsubid = 0 and lease_millis is not null";
-        batch.ask(look, List.of(history.system(), history.timeline()), row -> {
+        batch.ask(PostgresPrimary.only(look), List.of(history.system(), history.timeline()), row -> {
             if (row.next()) {
                 Lease ceiling = Lease.of(Duration.ofMillis(row.getLong(2)));
                 head = new Head(row.getLong(1), ceiling, row.getBoolean(3), row.getBoolean(4));

@@ -74,7 +74,7 @@ public final class LedgerNotes {
     }
 
     private TextRows rows(long waitMillis) {
-        return new TextRows(connection, table.sql(), "note", namespace, waitMillis);
+        return new TextRows(connection, table.sql(), "note", namespace, waitMillis, Query.Source.ANY);
     }
 
     /** Returns false if there is no table and this role may not create it, or if it may not write there. */

@@ -1,5 +1,6 @@
 package dev.highlander.postgres.internal.session;
 
+import dev.highlander.internal.shared.PostgresPrimary;
 import dev.highlander.postgres.internal.protocol.LockId;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -28,7 +29,23 @@ public final class Query {
     /** How long a program that is not a node, such as {@code highlander history}, waits for a lock. Its reply timeout is 10 s. */
     public static final long VISITOR_LOCK_MILLIS = 4000;
 
-    private static final String LIMIT = "select pg_catalog.set_config('lock_timeout', '";
+    /** Separates statements, and keeps Pgpool-II from sending the next one to a replica. */
+    private static final String THEN = ";" + PostgresPrimary.ROUTE;
+
+    private static final String LIMIT = PostgresPrimary.ROUTE + "select pg_catalog.set_config('lock_timeout', '";
+
+    /** The servers that may answer a query. */
+    public enum Source {
+        /** For a query on which a lock or a tick relies. */
+        PRIMARY,
+        /** For hints, and for programs that only show. */
+        ANY;
+
+        /** Like {@link Query#within}. The query fails if another server answers. */
+        String within(long lockMillis, String query) {
+            return Query.within(lockMillis, this == PRIMARY ? query + PostgresPrimary.OR_FAIL : query);
+        }
+    }
 
     private Query() {}
 
@@ -67,7 +84,7 @@ public final class Query {
      * <p>The statement also fails if row-level security applies, because hidden rows would look like missing ones.
      */
     public static String within(long lockMillis, String sql) {
-        return limit(lockMillis) + ";\n" + sql;
+        return limit(lockMillis) + THEN + sql;
     }
 
     /**
@@ -75,12 +92,12 @@ public final class Query {
      */
     public static String durable(long lockMillis, String sql) {
         return limit(lockMillis) + ", pg_catalog.set_config('synchronous_commit', 'on', true),"
-                + " pg_catalog.set_config('client_min_messages', 'warning', true);\n" + sql;
+                + " pg_catalog.set_config('client_min_messages', 'warning', true)" + THEN + sql;
     }
 
     /** Like {@link #within}, and the commit waits for neither the disk nor a standby. */
     static String atOnce(long lockMillis, String sql) {
-        return limit(lockMillis) + Sql.AT_ONCE + ";\n" + sql;
+        return limit(lockMillis) + Sql.AT_ONCE + THEN + sql;
     }
 
     /** Whether {@code sql} begins with the statement that sets its limits, which has a result of its own. */

@@ -277,7 +277,10 @@ public final class ReservationMark {
         List<Object> locks = List.of(settings.leaseLock().classId(), settles, own.classId(), own.objId());
         Map<Integer, String> names = new HashMap<>();
         for (Map.Entry<Integer, String> session : Query.all(
-                on, Query.within(lockMillis, UNMARKED), locks, row -> Map.entry(row.getInt(1), row.getString(2)))) {
+                on,
+                Query.Source.PRIMARY.within(lockMillis, UNMARKED),
+                locks,
+                row -> Map.entry(row.getInt(1), row.getString(2)))) {
             String name = session.getValue();
             names.put(session.getKey(), name.isEmpty() ? "backend " + session.getKey() : DatabaseEncoding.nodeOf(name));
         }

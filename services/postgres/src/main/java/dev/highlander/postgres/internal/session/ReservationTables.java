@@ -1,8 +1,10 @@
 package dev.highlander.postgres.internal.session;
 
+import dev.highlander.internal.shared.PostgresPrimary;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Namespace;
 import dev.highlander.postgres.internal.protocol.LockId;
+import dev.highlander.postgres.internal.session.Query.Source;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -69,7 +71,7 @@ public final class ReservationTables {
         this.read = statementsOfRead();
     }
 
-    /** Adds a search with the login's rights. {@code then} runs if it succeeds. */
+    /** Adds a search with the login's rights. {@code then} runs if it succeeds. The admission itself refuses a replica. */
     void search(Batch batch, long waitMillis, Runnable then) {
         batch.attempt(Query.within(waitMillis, search), List.of(), rows -> {
             see(rows);
@@ -80,7 +82,7 @@ public final class ReservationTables {
     /** Whether {@code condition} holds, and a search with the login's rights would find the same tables again. */
     boolean areUnchanged(Connection on, String condition) throws SQLException {
         String sql = "select 1 where " + condition + " and " + findsAgain();
-        return !Query.texts(on, Query.within(lockMillis, sql), on.createArrayOf("text", found.toArray()))
+        return !Query.texts(on, Source.PRIMARY.within(lockMillis, sql), on.createArrayOf("text", found.toArray()))
                 .isEmpty();
     }
 
@@ -91,7 +93,7 @@ public final class ReservationTables {
 
     /** Reads only the catalog. */
     void search(Connection on) throws SQLException {
-        try (PreparedStatement statement = on.prepareStatement(Query.within(lockMillis, search))) {
+        try (PreparedStatement statement = on.prepareStatement(Source.PRIMARY.within(lockMillis, search))) {
             pool.reach(on, SideTables.JOBS, () -> statement.execute());
             see(nextResult(statement));
         }
@@ -190,15 +192,14 @@ public final class ReservationTables {
     }
 
     private String statementsOfRead() {
-        StringBuilder sql = new StringBuilder(search);
+        StringBuilder sql = new StringBuilder(Source.PRIMARY.within(lockMillis, search));
         for (String schema : schemas) {
-            sql.append(";\nselect id::text, record from ")
-                    .append(SideTables.JOBS.in(schema).sql())
-                    .append(" where namespace = '")
-                    .append(namespace)
-                    .append("' and id = any (?::uuid[])");
+            String query =
+                    "select id::text, record from " + SideTables.JOBS.in(schema).sql() + " where namespace = '"
+                            + namespace + "' and id = any (?::uuid[])";
+            sql.append(';').append(PostgresPrimary.only(query));
         }
-        return Query.within(lockMillis, sql.toString());
+        return sql.toString();
     }
 
     private RefusedException explain(Connection on, SQLException e) throws SQLException {
@@ -223,8 +224,7 @@ public final class ReservationTables {
             if (isUpdate && schemas.size() == 1 && mark != null && accepts.test(mark)) {
                 LedgerTable table = SideTables.JOBS.in(schemas.get(0));
                 try {
-                    boolean isWritten = new TextRows(
-                                    on, table.sql(), "record", namespace, writeLockMillis.getAsLong(), isDurable)
+                    boolean isWritten = rowsOf(on, table, writeLockMillis.getAsLong(), isDurable)
                             .updateIf(id, expected, text, findsAgain(), on.createArrayOf("text", found.toArray()));
                     if (isWritten || !findsOthers(on)) {
                         return isWritten;
@@ -266,18 +266,21 @@ public final class ReservationTables {
         }
         LedgerTable table = SideTables.JOBS.in(schemas.size() == 1 ? schemas.get(0) : schemaFor(on, id));
         try {
-            return new TextRows(on, table.sql(), "record", namespace, writeLockMillis.getAsLong(), isDurable)
-                    .replace(id, expected, text);
+            return rowsOf(on, table, writeLockMillis.getAsLong(), isDurable).replace(id, expected, text);
         } catch (SQLException e) {
             throw TableAccess.explain(on, table, e, TableAccess.WRITE);
         }
+    }
+
+    private TextRows rowsOf(Connection on, LedgerTable table, long waitMillis, boolean isDurable) {
+        return new TextRows(on, table.sql(), "record", namespace, waitMillis, isDurable, Source.PRIMARY);
     }
 
     /** A record stays where reads find it. A new one goes beside the records of the jobs, where the status looks for it. */
     private String schemaFor(Connection on, String id) throws SQLException, RefusedException {
         try {
             for (String schema : schemas) {
-                TextRows rows = new TextRows(on, SideTables.JOBS.in(schema).sql(), "record", namespace, lockMillis);
+                TextRows rows = rowsOf(on, SideTables.JOBS.in(schema), lockMillis, true);
                 if (!rows.read(List.of(id)).isEmpty()) {
                     return schema;
                 }
@@ -287,7 +290,7 @@ public final class ReservationTables {
             throw explain(on, e);
         }
         for (String schema : schemas) {
-            if (TableAccess.of(on, SideTables.JOBS.in(schema)).hasRowsOf(on, hash, lockMillis)) {
+            if (TableAccess.of(on, SideTables.JOBS.in(schema)).hasRowsOf(on, hash, lockMillis, Source.PRIMARY)) {
                 return schema;
             }
         }

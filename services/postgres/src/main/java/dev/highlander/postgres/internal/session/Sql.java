@@ -92,8 +92,9 @@ public final class Sql {
      * makes no token and does not wait.
      */
     static String begin(Timeline timeline) {
-        return ForcedFlush.afterAnyToken("with held as materialized (select k.* from " + LOCKS + HELD
-                + ") select k.i, t.token from held k, (" + selectToken(timeline) + " where exists (select from held) offset 0) t");
+        return ForcedFlush.afterAnyToken(
+                "with held as materialized (select k.* from " + LOCKS + HELD + ") select k.i, t.token from held k, ("
+                        + selectToken(timeline) + " where exists (select from held) offset 0) t");
     }
 
     /** Makes a token like {@link #begin} does, but without a lock, for a later term. */

@@ -65,9 +65,9 @@ public record TableAccess(
     }
 
     /** Whether this role can see a row with that value in the column {@code namespace}. */
-    public boolean hasRowsOf(Connection connection, String namespace, long lockMillis)
+    public boolean hasRowsOf(Connection connection, String namespace, long lockMillis, Query.Source source)
             throws SQLException, RefusedException {
-        String sql = Query.within(lockMillis, "select '' from " + table.sql() + " where namespace = ? limit 1");
+        String sql = source.within(lockMillis, "select '' from " + table.sql() + " where namespace = ? limit 1");
         try {
             return mayRead() && !Query.texts(connection, sql, namespace).isEmpty();
         } catch (SQLException e) {

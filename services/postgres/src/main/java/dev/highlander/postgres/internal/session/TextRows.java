@@ -1,6 +1,7 @@
 package dev.highlander.postgres.internal.session;
 
 import dev.highlander.internal.crypto.Sha256;
+import dev.highlander.postgres.internal.session.Query.Source;
 import dev.highlander.postgres.internal.text.TextDelta;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -18,21 +19,29 @@ import java.util.stream.Collectors;
  * @param namespace the hash of the namespace
  * @param lockMillis how long a statement may wait for a lock
  * @param isDurable whether a commit waits for the disk and the synchronous standbys
+ * @param source the servers that may answer a read
  */
 public record TextRows(
-        Connection connection, String table, String column, String namespace, long lockMillis, boolean isDurable) {
+        Connection connection,
+        String table,
+        String column,
+        String namespace,
+        long lockMillis,
+        boolean isDurable,
+        Source source) {
     /** Follows the hash of the namespace in the records about keys, which sets them apart. It is part of the stored format. */
     public static final String OF_KEYS = " keys";
 
     private static final String OF_ID = " where namespace = ? and id = ?::uuid";
 
     /** With durable writes. */
-    public TextRows(Connection connection, String table, String column, String namespace, long lockMillis) {
-        this(connection, table, column, namespace, lockMillis, true);
+    public TextRows(
+            Connection connection, String table, String column, String namespace, long lockMillis, Source source) {
+        this(connection, table, column, namespace, lockMillis, true, source);
     }
 
     public TextRows waitingAtMost(long millis) {
-        return new TextRows(connection, table, column, namespace, millis, isDurable);
+        return new TextRows(connection, table, column, namespace, millis, isDurable, source);
     }
 
     public Map<String, String> all() throws SQLException {
@@ -65,7 +74,7 @@ public record TextRows(
 
     private Map<String, String> query(String sql, List<String> parameters) throws SQLException {
         Query.Reader<Map.Entry<String, String>> entry = row -> Map.entry(row.getString(1), row.getString(2));
-        return Query.all(connection, Query.within(lockMillis, sql), parameters, entry).stream()
+        return Query.all(connection, source.within(lockMillis, sql), parameters, entry).stream()
                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, (first, second) -> second));
     }
 

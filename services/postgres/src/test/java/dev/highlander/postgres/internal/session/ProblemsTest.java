@@ -174,8 +174,8 @@ class ProblemsTest {
         assertText(
                 ProtocolProblems.inRecovery(),
                 "IN_RECOVERY",
-                "The server is a standby or is recovering, so its locks do not exclude nodes on the primary.",
-                "Connect to the primary (in a URL with several hosts: targetServerType=primary).");
+                "The server is a standby or is recovering, so its locks do not exclude nodes on the primary, and its records may be outdated.",
+                "Connect to the primary (in a URL with several hosts: targetServerType=primary), not through a proxy that sends reads to replicas.");
     }
 
     @Test
