@@ -52,8 +52,8 @@ final class ForcedFlush {
     }
 
     /**
-     * Like {@link PreparedStatement#executeQuery}, but also accepts a transaction of this class. After an error, the server skips the commit.
-     * So this method rolls back, because the session may go on with its other keys.
+     * Like {@link PreparedStatement#executeQuery}, but also accepts a transaction of this class. After an error, the server skips the
+     * commit. So this method rolls back, because the session may go on with its other keys.
      */
     static ResultSet execute(PreparedStatement statement) throws SQLException {
         try {
