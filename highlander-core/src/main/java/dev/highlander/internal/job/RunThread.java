@@ -84,6 +84,7 @@ final class RunThread implements Run, CommandRun {
                 cut = interrupted;
             }
             if (cut == null) {
+                term.reserver().awaitAbortedSessions();
                 term.ensureHeld(); // the process may have been frozen since the record was written
                 job.spec().task().run(this);
             }

@@ -46,6 +46,7 @@ public final class NodeReservations implements AutoCloseable {
     final Lease lease;
     final String name;
     final ProcessPort port = new ProcessPort();
+    final AbortedSessions abortedSessions = new AbortedSessions();
 
     /** The restart rule of each open singleton with Java jobs. */
     final Set<ReclaimRunner> restarts = ConcurrentHashMap.newKeySet();
@@ -110,6 +111,7 @@ public final class NodeReservations implements AutoCloseable {
     }
 
     private void become(Condition condition) {
+        abortedSessions.setConnected(condition.isReached());
         if (condition.isReached() && !isReached) {
             connectedAt = time.nanos();
             Stream.concat(relying.stream(), latest.values().stream()).distinct().forEach(ReservedHold::reconnected);
@@ -213,6 +215,7 @@ public final class NodeReservations implements AutoCloseable {
     @Override
     public void close() {
         conditions.close();
+        abortedSessions.close();
     }
 
     private record Call<Q, A>(Q question, Consumer<A> then, Consumer<String> failed) {}

@@ -404,6 +404,21 @@ public final class ReservedHold implements Hold, Reserver, ReservationShelf.Sour
     }
 
     @Override
+    public boolean endSession(AbortedSessions.Session session) {
+        return node.abortedSessions.end(key(), session);
+    }
+
+    @Override
+    public boolean hasAbortedSessions() {
+        return node.abortedSessions.delaysStart(key());
+    }
+
+    @Override
+    public void awaitAbortedSessions() throws InterruptedException {
+        node.abortedSessions.awaitEnd(key());
+    }
+
+    @Override
     public Optional<String> jdbcUrl() {
         return node.shelf.jdbcUrl();
     }

@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The reservation of a term, as its runs see it. Methods may be called from any thread, and return at once. The defaults describe a
- * key that can't be reserved.
+ * The reservation of a term, as its runs see it. Methods may be called from any thread, and return at once unless they say otherwise.
+ * The defaults describe a key that can't be reserved.
  */
 public interface Reserver {
     Reserver NONE = new Reserver() {};
@@ -55,10 +55,23 @@ public interface Reserver {
         return () -> {};
     }
 
-    /** Unlike the other methods, this waits for the database of the locks, and throws if the node does not reach it. */
+    /** Waits for the database of the locks, and throws if the node does not reach it. */
     default SessionQuestion.Answer askAboutSession(SessionQuestion question) {
         return SessionQuestion.Answer.UNKNOWN;
     }
+
+    /** Waits as {@link AbortedSessions#end} does, even if the term is over. */
+    default boolean endSession(AbortedSessions.Session session) {
+        return false;
+    }
+
+    /** Whether {@link #awaitAbortedSessions} has anything to wait for. */
+    default boolean hasAbortedSessions() {
+        return false;
+    }
+
+    /** Waits briefly for the end of the sessions that earlier work under this key has left behind, so that a start does not meet them. */
+    default void awaitAbortedSessions() throws InterruptedException {}
 
     /** The JDBC URL of the locks, which may hold a password. Empty if they are not in a database. */
     default Optional<String> jdbcUrl() {

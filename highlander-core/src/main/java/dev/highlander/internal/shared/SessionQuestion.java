@@ -1,53 +1,119 @@
 package dev.highlander.internal.shared;
 
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 
-/**
- * Asks the database what has become of the session in which a run's call waits.
- *
- * @param pid the number that the Postgres driver has for that session, or {@link #NO_PID}
- * @param callAge how long the call has waited
- * @param ends whether to end the session too. It is over once a later answer is {@link Answer#GONE}
- */
-public record SessionQuestion(int pid, Duration callAge, boolean ends) {
-    public static final int NO_PID = 0;
+/** Asks the database about the session of one of the application's connections, or ends that session. */
+public sealed interface SessionQuestion {
+    int NO_PID = 0;
 
-    public enum Answer {
+    enum Answer {
         /** The server has restarted, is another one, or no longer has the session. */
         GONE,
         WORKS,
-        /** The session waits for its client. */
+        /** The session waits for its client, or has been told to end. */
         SILENT,
         /** The role that has asked may not see the session, or may not end it. */
         FORBIDDEN,
         UNKNOWN
     }
 
+    /** A session on Postgres in which the question is asked. */
+    interface Asker<E extends Exception> {
+        /** The driver's number for this session. A pooler invents such numbers, and then none is used. */
+        int pid() throws E;
+
+        /** Executes a query with one value, alone and if possible as a simple query. */
+        String valueOf(String query) throws E;
+
+        default boolean sendsSimpleQueries() throws E {
+            return true;
+        }
+    }
+
+    /** The number that the Postgres driver has for the session, or {@link #NO_PID}. */
+    int pid();
+
+    /** The beginning of the connection's latest call. A younger session has only the same number. */
+    Moment call();
+
+    <E extends Exception> Answer askPostgres(Asker<E> asker) throws E;
+
     /**
-     * Returns a query for Postgres, whose value names the {@link Answer}. It runs as the role that has logged in, because after {@code set
-     * role} even the sessions of that login are hidden.
+     * Asks whether the answer to a waiting call can still come.
      *
-     * <p>A session that is younger than the call has only the same number. A recent change of state counts as work, because a batch waits
-     * for its client between its statements.
-     *
-     * <p>Send it alone, as a simple query. Pgpool-II takes the end of a session for a shutdown of the server, and begins a failover, unless
-     * the first volatile function of such a query is {@code pg_terminate_backend} with a constant.
-     *
-     * @param askerPid the driver's number for the session that executes the query. A pooler invents such numbers, and then none is used
+     * @param hasServerChanged if so, the number may be a stranger's, so only a statement that began at the time of the call counts
      */
-    public String postgresQuery(int askerPid) {
-        String judgement = "select case when " + (pid == NO_PID) + " or pg_backend_pid() <> " + askerPid
-                + " or pg_is_in_recovery() then 'UNKNOWN'"
+    record State(int pid, Moment call, boolean hasServerChanged) implements SessionQuestion {
+        /** How far the beginning of a call and that of its statement on the server may be apart. */
+        public static final Duration TOLERANCE = Duration.ofSeconds(1);
+
+        public State(int pid, Moment call) {
+            this(pid, call, false);
+        }
+
+        /** A recent change of state counts as work, because a batch waits for its client between its statements. */
+        @Override
+        public <E extends Exception> Answer askPostgres(Asker<E> asker) throws E {
+            int askerPid = asker.pid();
+            String began = "(clock_timestamp() - interval '" + call.age().toMillis() + " ms')";
+            String onNewServer = " when query_start is null or abs(extract(epoch from query_start - " + began + ")) > "
+                    + TOLERANCE.toSeconds() + " then 'UNKNOWN' when wait_event = 'ClientWrite' then 'WORKS'";
+            String cases = " when backend_start > " + began + " then 'UNKNOWN'"
+                    + (hasServerChanged ? onNewServer : "")
+                    + " when state not like 'idle%' and wait_event_type is distinct from 'Client' then 'WORKS'"
+                    + " when state_change > clock_timestamp() - interval '2 s' then 'WORKS'";
+            return Answer.valueOf(asker.valueOf(judgement(pid, askerPid, cases)));
+        }
+    }
+
+    /**
+     * Ends the session of a connection that nobody can use any more. The session is over once a later answer is {@link Answer#GONE}.
+     *
+     * @param borrow when the work got the connection. The caller must know that the server is the same since then
+     * @param abort a statement that began after this moment may be a stranger's, because Pgpool-II gives its sessions to other clients
+     * @param needsSimpleQuery whether to leave the session alone rather than risk a failover of Pgpool-II
+     */
+    record End(int pid, Moment call, Moment borrow, Moment abort, boolean needsSimpleQuery) implements SessionQuestion {
+        /**
+         * Reads the server's clock first, because a network cut can delay the second query for minutes, and an age in it would then be wrong.
+         *
+         * <p>Pgpool-II takes the end of a session for a shutdown of the server, and begins a failover, unless the first volatile function
+         * of a simple query is {@code pg_terminate_backend} with a constant.
+         */
+        @Override
+        public <E extends Exception> Answer askPostgres(Asker<E> asker) throws E {
+            int askerPid = asker.pid();
+            long callAge = TimeUnit.MICROSECONDS.convert(call.age());
+            long now = Long.parseLong(asker.valueOf("select case when " + distrustsNumber(pid, askerPid)
+                    + " then 0 else " + micros("clock_timestamp()") + " end"));
+            long abortAge = TimeUnit.MICROSECONDS.convert(abort.age());
+            if (now == 0 || (needsSimpleQuery && !asker.sendsSimpleQueries())) {
+                return Answer.UNKNOWN;
+            }
+            String strangers =
+                    " when " + micros("backend_start") + " > " + (now - callAge) + " or state = 'disabled' or "
+                            + micros("query_start") + " > " + (now - abortAge) + " then 'UNKNOWN'";
+            return Answer.valueOf(
+                    asker.valueOf("select case when answer <> 'SILENT' then answer when pg_terminate_backend(" + pid
+                            + ") then 'SILENT' else 'GONE' end from (" + judgement(pid, askerPid, strangers)
+                            + ") as judgement(answer)"));
+        }
+
+        private static String micros(String timestamp) {
+            return "(extract(epoch from " + timestamp + ") * 1000000)::bigint";
+        }
+    }
+
+    /** The query runs as the role that has logged in, because after {@code set role} even the sessions of that login are hidden. */
+    private static String judgement(int pid, int askerPid, String cases) {
+        return "select case when " + distrustsNumber(pid, askerPid) + " then 'UNKNOWN'"
                 + " when set_config('role', 'none', true) is not null then coalesce((select case"
-                + " when backend_start is null then 'FORBIDDEN'"
-                + " when backend_start > clock_timestamp() - interval '" + callAge.toMillis() + " ms' then 'UNKNOWN'"
-                + " when state not like 'idle%' and wait_event_type is distinct from 'Client' then 'WORKS'"
-                + " when state_change > clock_timestamp() - interval '2 s' then 'WORKS'"
-                + " else 'SILENT' end from pg_stat_activity"
+                + " when backend_start is null then 'FORBIDDEN'" + cases + " else 'SILENT' end from pg_stat_activity"
                 + " where pid = " + pid + " and pid <> pg_backend_pid() and datname = current_database()), 'GONE') end";
-        return ends
-                ? "select case when answer not in ('WORKS', 'SILENT') then answer when pg_terminate_backend(" + pid
-                        + ") then 'SILENT'" + " else 'GONE' end from (" + judgement + ") as judgement(answer)"
-                : judgement;
+    }
+
+    private static String distrustsNumber(int pid, int askerPid) {
+        return (pid == NO_PID) + " or pg_backend_pid() <> " + askerPid + " or pg_is_in_recovery()";
     }
 }

@@ -43,6 +43,7 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
     private final Executor executor;
     private final BiConsumer<ChildUnderTerm, Event> events;
     private final TreeScope scope;
+    private final boolean awaitsAbortedSessions;
     private final ChildRun run;
     private volatile @Nullable ServiceChild<?> service;
     private volatile @Nullable StopFailedException stopFailure;
@@ -67,6 +68,7 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
         this.executor = executor;
         this.events = events;
         this.scope = TreeScope.ofSingleton(spec, owner);
+        this.awaitsAbortedSessions = term.reserver().hasAbortedSessions();
         this.run = ChildRun.checked(spec.start(this), time, this, term::ensureHeld);
     }
 
@@ -93,6 +95,10 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
 
     @Override
     public Child start(Time clock) throws Exception {
+        if (awaitsAbortedSessions) {
+            term.reserver().awaitAbortedSessions(); // a stop interrupts this wait
+            term.ensureHeld();
+        }
         Child started = scope.start(() -> startByRecipe(clock));
         service = started instanceof ServiceChild<?> child ? child : null;
         return started;
@@ -114,7 +120,7 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
 
     @Override
     public boolean isPrompt() {
-        return spec.start().isPrompt();
+        return !awaitsAbortedSessions && spec.start().isPrompt();
     }
 
     /**

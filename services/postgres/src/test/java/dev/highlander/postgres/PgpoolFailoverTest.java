@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.highlander.embedded.Pgpool;
 import dev.highlander.embedded.PostgresServer;
+import dev.highlander.internal.shared.Moment;
 import dev.highlander.internal.shared.ReservationShelf;
 import dev.highlander.internal.shared.SessionQuestion;
 import dev.highlander.internal.shared.SessionQuestion.Answer;
@@ -18,9 +19,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -40,7 +43,7 @@ final class PgpoolFailoverTest {
 
     @BeforeEach
     void start(@TempDir Path directory) {
-        pgpool = Pgpool.start(List.of(server), directory, Map.of());
+        pgpool = Pgpool.start(List.of(server), directory, Map.of("num_init_children", "6"));
     }
 
     @AfterEach
@@ -72,11 +75,39 @@ final class PgpoolFailoverTest {
     void a_node_ends_the_session_of_a_call_without_a_failover(boolean inTables, String options) throws Exception {
         try (Locks locks = SessionQuestionTest.connect(pgpool.url(database) + options, inTables);
                 Connection work = DriverManager.getConnection(pgpool.url(database))) {
-            SessionQuestionTest.awaitAnswer(
-                    locks, new SessionQuestion(BackendPid.of(work), Duration.ZERO, true), Answer.GONE);
+            SessionQuestionTest.awaitEnd(locks, BackendPid.of(work));
 
             assertNoFailover();
         }
+    }
+
+    @Test
+    void a_session_that_pgpool_has_given_to_a_stranger_survives() throws Exception {
+        try (Locks locks = SessionQuestionTest.connect(pgpool.url(database), false)) {
+            SessionQuestionTest.ask(locks, new SessionQuestion.State(SessionQuestion.NO_PID, Moment.now()));
+            Connection work = DriverManager.getConnection(pgpool.url(database));
+            int pid = BackendPid.of(work);
+            SessionQuestion end = SessionQuestionTest.end(pid);
+            work.close();
+
+            try (Connection stranger = await().atMost(Nodes.TIMEOUT).until(() -> connectTo(pid), Objects::nonNull)) {
+                stranger.setAutoCommit(false);
+                stranger.createStatement().execute("create table orders (id int)");
+
+                assertThat(SessionQuestionTest.ask(locks, end)).isEqualTo(Answer.UNKNOWN);
+                stranger.commit();
+            }
+        }
+    }
+
+    /** Returns null if Pgpool has chosen another session. */
+    private Connection connectTo(int pid) throws SQLException {
+        Connection connection = DriverManager.getConnection(pgpool.url(database));
+        if (BackendPid.of(connection) == pid) {
+            return connection;
+        }
+        connection.close();
+        return null;
     }
 
     /** The operator's session sends simple queries, as {@code psql} does. */

@@ -7,15 +7,23 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.highlander.embedded.PgBouncer;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.embedded.Shutdown;
+import dev.highlander.internal.shared.Moment;
 import dev.highlander.internal.shared.ReservationShelf;
 import dev.highlander.internal.shared.SessionQuestion;
 import dev.highlander.internal.shared.SessionQuestion.Answer;
 import dev.highlander.jdbc.JdbcLocks;
 import dev.highlander.jdbc.internal.connection.BackendPid;
+import dev.highlander.jdbc.internal.connection.SessionAsker;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.LocksUnavailableException;
+import dev.highlander.postgres.internal.session.Query;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +43,7 @@ import org.postgresql.copy.CopyIn;
 @Tag("thorough")
 final class SessionQuestionTest {
     private static final SessionQuestion OF_OLD_CALL =
-            new SessionQuestion(SessionQuestion.NO_PID, Duration.ofDays(1), false);
+            new SessionQuestion.State(SessionQuestion.NO_PID, Moment.ago(Duration.ofDays(1)));
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
@@ -45,18 +53,129 @@ final class SessionQuestionTest {
         try (Locks locks = connect(server.url(database), inTables);
                 Connection work = server.connect(database)) {
             int pid = BackendPid.of(work);
-            assertThat(ask(locks, new SessionQuestion(pid, Duration.ofDays(1), true)))
+            ask(locks, OF_OLD_CALL); // the node must know its server before the borrow
+            assertThat(ask(
+                            locks,
+                            new SessionQuestion.End(
+                                    pid, Moment.ago(Duration.ofDays(1)), Moment.now(), Moment.now(), true)))
                     .isEqualTo(Answer.UNKNOWN);
-            awaitAnswer(locks, new SessionQuestion(pid, Duration.ZERO, false), Answer.SILENT);
+            awaitAnswer(locks, new SessionQuestion.State(pid, Moment.now()), Answer.SILENT);
 
             FutureTask<?> statement =
                     new FutureTask<>(() -> work.createStatement().execute("select pg_sleep(600)"));
             new Thread(statement).start();
-            awaitAnswer(locks, new SessionQuestion(pid, Duration.ZERO, false), Answer.WORKS);
+            awaitAnswer(locks, new SessionQuestion.State(pid, Moment.now()), Answer.WORKS);
 
-            awaitAnswer(locks, new SessionQuestion(pid, Duration.ZERO, true), Answer.GONE);
+            awaitEnd(locks, pid);
             assertThat(statement).failsWithin(Nodes.TIMEOUT);
         }
+    }
+
+    /** A network cut can hold the second query back, until Pgpool-II has given the session to a stranger. */
+    @Test
+    void a_session_survives_if_a_statement_has_begun_since_the_abort_however_late_the_question_arrives()
+            throws Exception {
+        PostgresServer server = PostgresServer.shared(18);
+        try (Connection stranger = server.connect("postgres");
+                Connection node = server.connect("postgres")) {
+            Answer answer = end(BackendPid.of(stranger)).askPostgres(new SessionQuestion.Asker<SQLException>() {
+                @Override
+                public int pid() {
+                    return BackendPid.of(node);
+                }
+
+                @Override
+                public String valueOf(String query) throws SQLException {
+                    if (query.contains("pg_terminate_backend")) {
+                        stranger.createStatement().execute("select 1");
+                    }
+                    return new SessionAsker(node).valueOf(query);
+                }
+            });
+
+            assertThat(answer).isEqualTo(Answer.UNKNOWN);
+            assertThat(stranger.isValid(0)).isTrue();
+        }
+    }
+
+    @Test
+    void without_simple_queries_only_the_session_of_a_watched_call_is_ended() throws Exception {
+        PostgresServer server = PostgresServer.shared(18);
+        try (Connection work = server.connect("postgres");
+                Connection node = server.connect("postgres")) {
+            SessionAsker asker = new SessionAsker(hidingStatements(node));
+            int pid = BackendPid.of(work);
+
+            await().atMost(Nodes.TIMEOUT)
+                    .until(() -> new SessionQuestion.State(pid, Moment.now()).askPostgres(asker) == Answer.SILENT);
+            assertThat(end(pid).askPostgres(asker)).isEqualTo(Answer.UNKNOWN);
+
+            SessionQuestion ofWatchedCall =
+                    new SessionQuestion.End(pid, Moment.now(), Moment.now(), Moment.now(), false);
+            await().atMost(Nodes.TIMEOUT).until(() -> ofWatchedCall.askPostgres(asker) == Answer.GONE);
+        }
+    }
+
+    private static Connection hidingStatements(Connection connection) {
+        return proxy(Connection.class, (self, method, arguments) -> {
+            Object result = method.invoke(connection, arguments);
+            return result instanceof Statement
+                    ? proxy(
+                            Statement.class,
+                            (statement, its, own) ->
+                                    its.getName().equals("isWrapperFor") ? false : its.invoke(result, own))
+                    : result;
+        });
+    }
+
+    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+        return type.cast(
+                Proxy.newProxyInstance(SessionQuestionTest.class.getClassLoader(), new Class<?>[] {type}, handler));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void on_a_new_server_only_the_statement_of_the_call_is_awaited_and_no_session_is_ended(boolean inTables)
+            throws Exception {
+        try (PostgresServer server = PostgresServer.start(18);
+                SilentProxy way = new SilentProxy(server.port());
+                Locks locks = connect(server.url(way.port()), inTables)) {
+            ask(locks, OF_OLD_CALL);
+            way.fallSilent();
+            server.restart(Shutdown.FAST);
+            try (Connection work = server.connect("postgres");
+                    Connection observer = server.connect("postgres")) {
+                int pid = BackendPid.of(work);
+                Moment borrow = Moment.now();
+                new Thread(new FutureTask<>(() -> work.createStatement().execute("select pg_sleep(600)"))).start();
+                await().atMost(Nodes.TIMEOUT)
+                        .until(() -> startOfStatement(observer, pid).age().toSeconds() >= 4);
+                Moment laterCall = Moment.now();
+                way.admitNew();
+                awaitAnswer(locks, OF_OLD_CALL, Answer.GONE);
+
+                await().atMost(Duration.ofSeconds(20))
+                        .until(() -> ask(locks, new SessionQuestion.State(pid, startOfStatement(observer, pid)))
+                                == Answer.WORKS);
+                assertThat(ask(locks, new SessionQuestion.State(pid, laterCall)))
+                        .isEqualTo(Answer.GONE);
+
+                assertThat(ask(locks, new SessionQuestion.End(pid, laterCall, borrow, Moment.now(), false)))
+                        .isEqualTo(Answer.GONE);
+                assertThat(ask(locks, new SessionQuestion.End(pid, Moment.now(), borrow, Moment.now(), false)))
+                        .isEqualTo(Answer.UNKNOWN);
+                awaitAnswer(locks, new SessionQuestion.State(pid, Moment.now()), Answer.WORKS);
+                work.abort(Runnable::run);
+            }
+        }
+    }
+
+    private static Moment startOfStatement(Connection observer, int pid) throws SQLException {
+        String millis = Query.one(
+                observer,
+                "select coalesce(max(extract(epoch from clock_timestamp() - query_start) * 1000), 0)::bigint"
+                        + " from pg_stat_activity where state = 'active' and pid = " + pid);
+        return Moment.ago(Duration.ofMillis(Long.parseLong(millis)));
     }
 
     @Test
@@ -69,7 +188,7 @@ final class SessionQuestionTest {
 
             CopyIn copy = work.unwrap(PGConnection.class).getCopyAPI().copyIn("copy orders from stdin");
 
-            awaitAnswer(locks, new SessionQuestion(BackendPid.of(work), Duration.ZERO, false), Answer.SILENT);
+            awaitAnswer(locks, new SessionQuestion.State(BackendPid.of(work), Moment.now()), Answer.SILENT);
             assertThat(copy.endCopy()).isZero();
         }
     }
@@ -83,8 +202,8 @@ final class SessionQuestionTest {
                         server, "transaction", directory, Map.of("ignore_startup_parameters", "extra_float_digits"));
                 Locks locks = connect(server.url(database).replace(":" + server.port(), ":" + pooler.port()), true);
                 Connection other = server.connect(database)) {
-            assertThat(ask(locks, new SessionQuestion(BackendPid.of(other), Duration.ZERO, true)))
-                    .isEqualTo(Answer.UNKNOWN);
+            ask(locks, OF_OLD_CALL);
+            assertThat(ask(locks, end(BackendPid.of(other)))).isEqualTo(Answer.UNKNOWN);
             assertThat(other.isValid(0)).isTrue();
         }
     }
@@ -105,7 +224,7 @@ final class SessionQuestionTest {
 
             for (Locks locks : List.of(advisory, tables)) {
                 awaitAnswer(locks, OF_OLD_CALL, Answer.GONE);
-                assertThat(ask(locks, new SessionQuestion(SessionQuestion.NO_PID, Duration.ZERO, false)))
+                assertThat(ask(locks, new SessionQuestion.State(SessionQuestion.NO_PID, Moment.now())))
                         .isEqualTo(Answer.UNKNOWN);
             }
             assertThat(ask(portable, OF_OLD_CALL)).isEqualTo(Answer.UNKNOWN);
@@ -113,13 +232,21 @@ final class SessionQuestionTest {
     }
 
     @Test
-    void a_node_that_may_not_read_the_start_time_connects() throws Exception {
+    void a_node_that_may_not_read_the_start_time_connects_and_ends_no_session() throws Exception {
         try (OwnDatabase database = new OwnDatabase()) {
             database.execute("revoke execute on function pg_postmaster_start_time() from public");
-            try (Locks locks = connect(database.url().jdbcUrl() + "?password=x&user=" + database.role, false)) {
+            String url = database.url().jdbcUrl() + "?password=x&user=" + database.role;
+            try (Connection work = DriverManager.getConnection(url);
+                    Locks locks = connect(url, false)) {
                 assertThat(ask(locks, OF_OLD_CALL)).isEqualTo(Answer.UNKNOWN);
+                assertThat(ask(locks, end(BackendPid.of(work)))).isEqualTo(Answer.UNKNOWN);
             }
         }
+    }
+
+    /** For a connection that was borrowed, used and aborted just now. */
+    static SessionQuestion end(int pid) {
+        return new SessionQuestion.End(pid, Moment.now(), Moment.now(), Moment.now(), true);
     }
 
     static Locks connect(String url, boolean inTables) {
@@ -128,14 +255,18 @@ final class SessionQuestionTest {
                 : PostgresLocks.builder().url(url).lease(Nodes.LEASE).connect();
     }
 
-    private static Answer ask(Locks locks, SessionQuestion question) {
+    static Answer ask(Locks locks, SessionQuestion question) {
         ReservationShelf shelf = ReservationShelf.of(locks).orElseThrow();
         return await().atMost(Nodes.TIMEOUT)
                 .ignoreException(LocksUnavailableException.class)
                 .until(() -> shelf.askAboutSession(question), any -> true);
     }
 
-    static void awaitAnswer(Locks locks, SessionQuestion question, Answer expected) {
+    static void awaitEnd(Locks locks, int pid) {
+        await().atMost(Nodes.TIMEOUT).until(() -> ask(locks, end(pid)) == Answer.GONE);
+    }
+
+    private static void awaitAnswer(Locks locks, SessionQuestion question, Answer expected) {
         await().atMost(Nodes.TIMEOUT).until(() -> ask(locks, question) == expected);
     }
 }

@@ -5,10 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.highlander.embedded.PostgresServer;
+import dev.highlander.internal.shared.Moment;
 import dev.highlander.internal.shared.SessionQuestion;
 import dev.highlander.internal.shared.SessionQuestion.Answer;
 import dev.highlander.jdbc.Wire;
 import dev.highlander.jdbc.internal.connection.BackendPid;
+import dev.highlander.jdbc.internal.connection.SessionAsker;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -40,13 +42,15 @@ class LateAnswerTest {
     @AfterEach
     void close() {
         afterTheTest.complete(Answer.UNKNOWN);
+        run.closeNode();
         wire.close();
         pool.close();
     }
 
     @Test
     void the_call_fails_even_if_the_end_of_its_session_hangs() throws Exception {
-        assertThat(outcomeOfCommit(question -> question.ends() ? afterTheTest.join() : Answer.SILENT))
+        assertThat(outcomeOfCommit(
+                        question -> question instanceof SessionQuestion.End ? afterTheTest.join() : Answer.SILENT))
                 .isEqualTo("08003");
     }
 
@@ -93,7 +97,7 @@ class LateAnswerTest {
     @Test
     void a_connection_whose_answer_arrives_during_the_end_of_its_session_is_not_lent_again() throws Exception {
         outcomeOfCommit(question -> {
-            if (question.ends()) {
+            if (question instanceof SessionQuestion.End) {
                 wire.heal();
                 return afterTheTest.join();
             }
@@ -113,6 +117,15 @@ class LateAnswerTest {
     }
 
     @Test
+    void a_call_that_fails_by_its_socket_timeout_loses_its_session_too() throws Exception {
+        url += "&socketTimeout=4&sslmode=disable";
+
+        assertThat(outcomeOfCommit(this::askServer)).isEqualTo("08006");
+
+        awaitEndOfSession();
+    }
+
+    @Test
     void no_session_is_named_if_the_url_may_lead_to_a_standby() throws Exception {
         url = url.replaceFirst("//([^/]*)", "//$1,$1") + "&targetServerType=preferSecondary";
         CompletableFuture<Integer> named = new CompletableFuture<>();
@@ -126,7 +139,7 @@ class LateAnswerTest {
     }
 
     private void awaitEndOfSession() {
-        await().atMost(TIMEOUT).until(() -> askServer(new SessionQuestion(pid, Duration.ZERO, false)) == Answer.GONE);
+        await().atMost(TIMEOUT).until(() -> askServer(new SessionQuestion.State(pid, Moment.now())) == Answer.GONE);
     }
 
     private String outcomeOfCommit(Function<SessionQuestion, Answer> locks) throws Exception {
@@ -164,7 +177,7 @@ class LateAnswerTest {
 
     private Answer askServer(SessionQuestion question) {
         try (Connection direct = server.connect("postgres")) {
-            return Answer.valueOf(valueOf(direct, question.postgresQuery(BackendPid.of(direct))));
+            return question.askPostgres(new SessionAsker(direct));
         } catch (SQLException e) {
             throw new AssertionError(e);
         }

@@ -1,11 +1,13 @@
 package dev.highlander.jdbc.datasource;
 
 import dev.highlander.Term;
+import dev.highlander.internal.reservation.AbortedSessions;
 import dev.highlander.internal.reservation.InternalTerm;
 import dev.highlander.internal.reservation.Reserver;
 import dev.highlander.internal.shared.SessionQuestion;
 import dev.highlander.internal.shared.SessionQuestion.Answer;
 import dev.highlander.internal.singleton.ThreadTerms;
+import dev.highlander.lock.Key;
 import dev.highlander.lock.Subscription;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -18,6 +20,7 @@ import java.util.function.Function;
 final class OutlastingRun implements Reserver {
     private final String urlOfLocks;
     private final Function<SessionQuestion, Answer> locks;
+    private final AbortedSessions abortedSessions = new AbortedSessions();
     private volatile Consumer<Duration> listener;
     private volatile boolean isHeld = true;
 
@@ -47,7 +50,13 @@ final class OutlastingRun implements Reserver {
     }
 
     void reconnect() {
+        abortedSessions.setConnected(false);
+        abortedSessions.setConnected(true);
         listener.accept(Duration.ZERO);
+    }
+
+    void closeNode() {
+        abortedSessions.close();
     }
 
     void loseKey() {
@@ -63,6 +72,11 @@ final class OutlastingRun implements Reserver {
     @Override
     public Answer askAboutSession(SessionQuestion question) {
         return locks.apply(question);
+    }
+
+    @Override
+    public boolean endSession(AbortedSessions.Session session) {
+        return abortedSessions.end(Key.of("run"), session);
     }
 
     @Override

@@ -35,6 +35,15 @@ public final class Abort {
         }
     }
 
+    /** Whether the driver has closed its own connection, so that nobody can use its session any more. False if that is unknown. */
+    public static boolean hasClosed(@Nullable Connection driver) {
+        try {
+            return driver != null && driver.isClosed();
+        } catch (SQLException | RuntimeException e) {
+            return false;
+        }
+    }
+
     /** When asked, DBCP discards an aborted connection and opens another, so it throws if the server is away. */
     private static boolean isStillOpen(Connection handle) {
         try {

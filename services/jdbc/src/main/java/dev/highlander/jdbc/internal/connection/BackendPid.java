@@ -8,6 +8,11 @@ import java.sql.SQLException;
 public final class BackendPid {
     private BackendPid() {}
 
+    /** Whether {@code url} may lead to a standby, whose numbers are not those of the primary. */
+    public static boolean mayBeOfStandby(String url) {
+        return url.matches("[^?]*,.*") && !url.matches(".*[?&]targetServerType=(primary|master)\\b.*");
+    }
+
     /** Returns {@link SessionQuestion#NO_PID} unless {@code connection} is open and leads to that driver. */
     public static int of(Connection connection) {
         try {

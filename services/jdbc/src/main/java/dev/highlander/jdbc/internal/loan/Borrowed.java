@@ -14,6 +14,11 @@ record Borrowed(Connection handle, Route route, @Nullable Connection driver, boo
         this(handle, route, null, false);
     }
 
+    /** Whether a wrapper may lead another thread to another session. */
+    boolean hidesSession() {
+        return isWrapped && driver == null;
+    }
+
     /** Asks the wrapper which connection it gives to the current thread. Before other calls, it may have none, or may choose another. */
     Borrowed before(JdbcMethod method, Object target) {
         if (!isWrapped || (target != handle && !method.executes)) {

@@ -2,6 +2,7 @@ package dev.highlander.jdbc.internal.loan;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -12,6 +13,7 @@ final class Calls {
     static final long CANCEL_AGAIN_MILLIS = 50;
 
     private final List<Call> running = new CopyOnWriteArrayList<>();
+    private volatile long latestBeganNanos = System.nanoTime();
 
     boolean isEmpty() {
         return running.isEmpty();
@@ -21,7 +23,13 @@ final class Calls {
         return List.copyOf(running);
     }
 
+    /** The time since the latest call began, or since the borrow if no call was seen. */
+    Duration ageOfLatest() {
+        return Duration.ofNanos(System.nanoTime() - latestBeganNanos);
+    }
+
     void add(Call call) {
+        latestBeganNanos = call.beganNanos;
         running.add(call);
     }
 

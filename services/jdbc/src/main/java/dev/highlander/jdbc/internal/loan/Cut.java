@@ -11,6 +11,7 @@ import java.sql.SQLNonTransientConnectionException;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import javax.sql.DataSource;
 import javax.sql.PooledConnection;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>The statement is cancelled, because closing the socket alone does not stop it on the server.
  *   <li>The connection is aborted.
  *   <li>The child stops waiting for a {@link DetachedCall} that has survived these steps.
+ *   <li>After an outage, {@link SessionEnding} ends the session, because the server may not have heard of the abort.
  * </ol>
  *
  * <p>A child that wakes from a freeze has only 50 ms to end, so nothing is logged before the abort has begun.
@@ -68,6 +70,8 @@ final class Cut {
     private final Reason reason;
     private final Borrowed borrowed;
     private final Calls calls;
+    private final SessionEnding ending;
+    private final @Nullable DataSource pool;
 
     /** Whether the child is closing the connection, which may then have another user at any moment. */
     private final boolean isClosing;
@@ -83,12 +87,21 @@ final class Cut {
 
     private final CompletableFuture<Boolean> cancelReturned = new CompletableFuture<>();
 
-    Cut(Key key, Reason reason, Borrowed borrowed, Calls calls, boolean isClosing) {
+    Cut(
+            Key key,
+            Reason reason,
+            Borrowed borrowed,
+            Calls calls,
+            boolean isClosing,
+            SessionEnding ending,
+            @Nullable DataSource pool) {
         this.key = key;
         this.reason = reason;
         this.borrowed = borrowed;
         this.calls = calls;
         this.isClosing = isClosing;
+        this.ending = ending;
+        this.pool = pool;
     }
 
     /** Returns at once. The abort follows the cancel after {@code cancelMillis} at the latest. */
@@ -206,7 +219,9 @@ final class Cut {
             }
             if (isStillLent() && mayAbort()) {
                 DetachedCall.THREADS.execute(this::reportAbort);
+                ending.noteSession(borrowed);
                 abortNow();
+                DetachedCall.THREADS.execute(() -> ending.endNotedSession(pool));
             }
         } catch (SQLException | RuntimeException | AbstractMethodError e) {
             LoanLog.LOG.log(Level.WARNING, "A connection of the singleton " + key + " can't be aborted.", e);

@@ -2,11 +2,12 @@ package dev.highlander.jdbc.internal.loan;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
+import dev.highlander.internal.reservation.AbortedSessions;
+import dev.highlander.internal.shared.Moment;
+import dev.highlander.internal.shared.SessionQuestion;
 import dev.highlander.internal.shared.SessionQuestion.Answer;
 import java.lang.System.Logger.Level;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Lets a reserved run's call wait after an outage for as long as its answer can still come, and then cuts its connection. After an earlier
@@ -19,14 +20,6 @@ import java.util.concurrent.locks.LockSupport;
 record LateAnswer(TiedConnection connection, Call call, CallSession session, Runnable cut) {
     private static final long ASK_MILLIS = 1_000;
 
-    /** How long the session gets to end. The cut may take another 1.5 s. */
-    private static final long END_MILLIS = 3_000;
-
-    private static final long END_AGAIN_MILLIS = 50;
-
-    /** How long the session of an aborted call is remembered while the node is disconnected. */
-    private static final Duration RECONNECT_WAIT = Duration.ofMinutes(5);
-
     private enum Verdict {
         /** The call has ended, or somebody else has cut its connection. */
         OVER,
@@ -36,7 +29,7 @@ record LateAnswer(TiedConnection connection, Call call, CallSession session, Run
 
     void await() {
         switch (watch()) {
-            case OVER -> endSessionIfAborted();
+            case OVER -> endSessionIfBroken();
             case SESSION_GONE -> cut.run();
             case TOO_LATE -> giveUp();
         }
@@ -46,7 +39,7 @@ record LateAnswer(TiedConnection connection, Call call, CallSession session, Run
         AnswerDeadline deadline = new AnswerDeadline();
         boolean isLogged = false;
         do {
-            Answer answer = session.ask(false);
+            Answer answer = session.ask();
             if (call.ended.isDone() || connection.isCut()) {
                 break;
             } else if (answer == null) {
@@ -66,48 +59,38 @@ record LateAnswer(TiedConnection connection, Call call, CallSession session, Run
         return Verdict.OVER;
     }
 
-    /** Ends the session before the call fails, so that a retry meets neither its row locks nor its commit. */
+    /**
+     * Ends the session before the call fails, so that a retry meets neither its row locks nor its commit. A close can't be withheld,
+     * because it gives the connection back whenever its rollback ends. Its session is ended after the abort, like any other.
+     */
     private void giveUp() {
-        if (connection.withhold()) {
-            try {
-                endSession();
-            } finally {
-                cut.run();
+        try {
+            if (connection.withhold() && !endsSessionInTime()) {
+                LoanLog.LOG.log(
+                        Level.WARNING,
+                        "A call under the key " + connection.loan.scope.keyName
+                                + " has had no answer since an outage, and"
+                                + " Highlander can't end its session on the server, which may keep its rows locked."
+                                + " If work hangs, end that session yourself.");
             }
-        } else {
-            // A close gives the connection back whenever its rollback ends, so only an abort keeps it from the pool.
+        } finally {
             cut.run();
-            endSessionIfAborted();
         }
     }
 
-    /** The server may never hear of the abort, as after a time limit. Each later run would then hang on the rows of that session. */
-    private void endSessionIfAborted() {
-        if (session.hasPid() && call.endsWithin(END_MILLIS) && connection.isAborted()) {
-            Duration lastAge = call.age().plus(RECONNECT_WAIT);
-            while (session.ask(true) == null && call.age().compareTo(lastAge) < 0) {
-                LockSupport.parkNanos(MILLISECONDS.toNanos(ASK_MILLIS));
-            }
-            endSession();
-        }
+    private boolean endsSessionInTime() {
+        return CompletableFuture.supplyAsync(() -> connection.ending.end(session, Moment.now()), DetachedCall.THREADS)
+                .completeOnTimeout(false, AbortedSessions.WAIT_MILLIS, MILLISECONDS)
+                .join();
     }
 
-    private void endSession() {
-        CompletableFuture<Boolean> isGone = new CompletableFuture<>();
-        DetachedCall.THREADS.execute(() -> {
-            Answer answer = session.ask(true);
-            while (answer != null && answer != Answer.GONE && answer != Answer.UNKNOWN && !isGone.isDone()) {
-                LockSupport.parkNanos(MILLISECONDS.toNanos(END_AGAIN_MILLIS));
-                answer = session.ask(true);
-            }
-            isGone.complete(answer == Answer.GONE);
-        });
-        if (!isGone.completeOnTimeout(false, END_MILLIS, MILLISECONDS).join()) {
-            LoanLog.LOG.log(
-                    Level.WARNING,
-                    "A call under the key " + connection.loan.scope.keyName + " has had no answer since an outage, and"
-                            + " Highlander can't end its session on the server, which may keep its rows locked."
-                            + " If work hangs, end that session yourself.");
+    /**
+     * After a timeout, or a reset from a firewall, the server still has the session. But a reset can also come from Pgpool-II, which may
+     * have given the session to a stranger at any time since the call.
+     */
+    private void endSessionIfBroken() {
+        if (connection.isBroken()) {
+            connection.ending.end(session, Moment.ago(call.age().minus(SessionQuestion.State.TOLERANCE)));
         }
     }
 }

@@ -1,6 +1,7 @@
 package dev.highlander.jdbc.internal.loan;
 
 import dev.highlander.Term;
+import dev.highlander.internal.reservation.Reserver;
 import dev.highlander.internal.singleton.TermFence;
 import java.sql.SQLException;
 import java.util.Set;
@@ -11,12 +12,14 @@ import org.jspecify.annotations.Nullable;
 abstract class Scope {
     final Term term;
     final String keyName;
+    final Reserver reserver;
     final Set<Loan> loans = ConcurrentHashMap.newKeySet();
     final @Nullable TermFence fence;
 
     Scope(Term term) {
         this.term = term;
         this.keyName = term.key().toString();
+        this.reserver = Reserver.of(term);
         this.fence = TermFence.of(term).orElse(null);
     }
 

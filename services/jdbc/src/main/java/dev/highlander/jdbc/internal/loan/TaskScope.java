@@ -3,7 +3,7 @@ package dev.highlander.jdbc.internal.loan;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import dev.highlander.Term;
-import dev.highlander.internal.reservation.Reserver;
+import dev.highlander.internal.shared.Moment;
 import dev.highlander.internal.thread.ConnectionHook;
 import dev.highlander.internal.thread.Daemons;
 import dev.highlander.jdbc.internal.connection.Abort;
@@ -51,7 +51,6 @@ public final class TaskScope extends Scope {
         WATCH.allowCoreThreadTimeOut(true);
     }
 
-    private final Reserver reserver;
     private final @Nullable String urlOfLocks;
 
     /**
@@ -62,7 +61,6 @@ public final class TaskScope extends Scope {
 
     private TaskScope(Term term) {
         super(term);
-        this.reserver = Reserver.of(term);
         this.urlOfLocks = reserver.jdbcUrl().orElse(null);
     }
 
@@ -179,7 +177,9 @@ public final class TaskScope extends Scope {
                 && PublicUrl.isSame(urlOfLocks, connection.url(), connection.loan.source())
                 // A call in place ends only by an abort, which this driver must not send to a new server.
                 && (connection.route.mayDetach() || !Abort.killsBySessionNumber(connection.handle))) {
-            CallSession session = new CallSession(reserver, connection, call);
+            connection.ending.isOfWatchedCall = true;
+            int pid = CallSession.readPid(connection::backendPid);
+            CallSession session = new CallSession(reserver, connection.loan.source(), pid, Moment.ago(call.age()));
             new LateAnswer(connection, call, session, () -> cut(connection, Cut.Reason.OUTAGE)).await();
         }
     }

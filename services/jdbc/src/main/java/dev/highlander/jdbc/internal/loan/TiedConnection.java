@@ -3,6 +3,7 @@ package dev.highlander.jdbc.internal.loan;
 import dev.highlander.internal.reservation.InternalTerm;
 import dev.highlander.internal.shared.SessionQuestion;
 import dev.highlander.internal.singleton.TermFence;
+import dev.highlander.jdbc.internal.connection.Abort;
 import dev.highlander.jdbc.internal.connection.BackendPid;
 import dev.highlander.jdbc.internal.loan.DetachedCall.Work;
 import java.lang.System.Logger.Level;
@@ -34,6 +35,7 @@ final class TiedConnection {
     final Route route;
     final Loan loan;
     final boolean needsProxy;
+    final SessionEnding ending;
     private final Scope scope;
 
     /** Changed under the lock of this object. */
@@ -53,6 +55,7 @@ final class TiedConnection {
         this.borrowed = borrowed;
         this.handle = borrowed.handle();
         this.route = borrowed.route();
+        this.ending = new SessionEnding(scope.reserver, calls);
     }
 
     /** Returns the connection for the application. A handler may get the pool's own. */
@@ -292,23 +295,15 @@ final class TiedConnection {
         }
     }
 
-    /** A wrapper may lead this thread to another session, and on a standby the number is not the primary's. So both give none. */
     int backendPid() {
-        String at = url();
-        boolean mayBeStandby = at.matches("[^?]*,.*") && !at.matches(".*[?&]targetServerType=(primary|master)\\b.*");
-        return mayBeStandby || (borrowed.isWrapped() && borrowed.driver() == null)
+        return BackendPid.mayBeOfStandby(url()) || borrowed.hidesSession()
                 ? SessionQuestion.NO_PID
                 : BackendPid.of(innermost());
     }
 
-    /** Whether a cut or a timeout has closed the driver's connection, so that nobody can use its session any more. False if that is unknown. */
-    boolean isAborted() {
-        Connection driver = borrowed.driver();
-        try {
-            return driver != null && driver.isClosed();
-        } catch (SQLException | RuntimeException e) {
-            return false;
-        }
+    /** Whether the driver has closed the connection by itself, as after a timeout or a reset. */
+    boolean isBroken() {
+        return Abort.hasClosed(borrowed.driver()) && !isCut();
     }
 
     /**
@@ -319,7 +314,7 @@ final class TiedConnection {
         if (state != State.OPEN) {
             return false;
         }
-        cut = new Cut(scope.term.key(), Cut.Reason.OUTAGE, borrowed, calls, false);
+        cut = newCut(Cut.Reason.OUTAGE);
         state = State.WITHHELD;
         return true;
     }
@@ -331,9 +326,7 @@ final class TiedConnection {
             if (state == State.CUT || state == State.UNTIED) {
                 return;
             }
-            made = state == State.WITHHELD
-                    ? Objects.requireNonNull(cut)
-                    : new Cut(scope.term.key(), reason, borrowed, calls, state == State.CLOSING);
+            made = state == State.WITHHELD ? Objects.requireNonNull(cut) : newCut(reason);
             cut = made;
             state = State.CUT;
         }
@@ -345,6 +338,10 @@ final class TiedConnection {
         }
         made.start(cancelMillis);
         loan.end();
+    }
+
+    private Cut newCut(Cut.Reason reason) {
+        return new Cut(scope.term.key(), reason, borrowed, calls, state == State.CLOSING, ending, loan.source());
     }
 
     /** Lets the connection outlive its term, unless it is cut already. */

@@ -9,6 +9,7 @@
  *       {@code KnownDriver} and {@code Wrappers}.
  *   <li>{@code LateAnswer} watches a call that has outlasted an outage, until its {@code CallSession} is gone or its
  *       {@code AnswerDeadline} is over.
+ *   <li>{@code SessionEnding} has the node end the session of an aborted connection after an outage, for all kinds of work.
  *   <li>{@code Fence} marks transactions, and {@code Clearing} ends those of earlier terms.
  * </ul>
  */

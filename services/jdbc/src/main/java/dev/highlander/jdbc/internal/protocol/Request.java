@@ -1,5 +1,6 @@
 package dev.highlander.jdbc.internal.protocol;
 
+import dev.highlander.internal.shared.ServerHistory;
 import dev.highlander.internal.shared.SessionQuestion;
 import java.util.List;
 import java.util.Map;
@@ -122,5 +123,6 @@ public sealed interface Request {
 
     record ReadSilentTransactions(long number, long silenceMillis) implements AboutReservations {}
 
-    record AskAboutSession(long number, SessionQuestion question) implements AboutReservations {}
+    /** {@code servers} is read only when the question is sent, because the node may reach another server until then. */
+    record AskAboutSession(long number, SessionQuestion question, ServerHistory servers) implements AboutReservations {}
 }

@@ -71,9 +71,8 @@ record TableReservations(JdbcSession session, TableRules rules, Connector connec
 
     @Override
     public SessionQuestion.Answer askAboutSession(SessionQuestion question) {
-        return session.servers.hasChangedWithin(question.callAge())
-                ? SessionQuestion.Answer.GONE
-                : ((Reply.AboutSession) ask(number -> new Request.AskAboutSession(number, question))).answer();
+        Reply reply = ask(number -> new Request.AskAboutSession(number, question, session.servers));
+        return ((Reply.AboutSession) reply).answer();
     }
 
     @Override

@@ -65,7 +65,7 @@ record BusySessionFinder(Statements sqlExecutor) {
             return SessionQuestion.Answer.UNKNOWN;
         }
         try {
-            return SessionAsker.ask(sqlExecutor.connection(), question);
+            return question.askPostgres(new SessionAsker(sqlExecutor.connection()));
         } catch (SQLException e) {
             Errors.rethrowUnlessRefused(e);
             return SessionQuestion.Answer.FORBIDDEN;

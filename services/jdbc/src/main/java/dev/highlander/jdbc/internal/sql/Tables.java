@@ -190,7 +190,8 @@ public final class Tables {
         } else if (request instanceof Request.ReadSilentTransactions read) {
             return new BusySessionFinder(statements).silentTransactions(read.silenceMillis());
         } else if (request instanceof Request.AskAboutSession ask) {
-            return new Reply.AboutSession(new BusySessionFinder(statements).answer(ask.question()));
+            return new Reply.AboutSession(
+                    ask.servers().answer(ask.question(), new BusySessionFinder(statements)::answer));
         } else if (request instanceof Request.Load) {
             return load();
         } else if (request instanceof Request.CountJobs) {

@@ -19,6 +19,7 @@ import dev.highlander.postgres.internal.session.ReservationMark;
 import dev.highlander.postgres.internal.session.ReservationTables;
 import dev.highlander.postgres.internal.session.SessionSettings;
 import dev.highlander.spi.NoteBoard;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Collection;
@@ -189,21 +190,30 @@ public final class PostgresReservations implements ReservationShelf {
 
     @Override
     public SessionQuestion.Answer askAboutSession(SessionQuestion question) {
-        return session.await((mark, on) -> {
-            if (session.servers.hasChangedWithin(question.callAge())) {
-                return SessionQuestion.Answer.GONE;
-            }
+        return session.await((mark, on) -> session.servers.answer(question, new Asker(on)::ask));
+    }
+
+    private record Asker(Connection connection) implements SessionQuestion.Asker<SQLException> {
+        SessionQuestion.Answer ask(SessionQuestion question) throws SQLException {
             try {
-                String query =
-                        question.postgresQuery(on.unwrap(PGConnection.class).getBackendPID());
-                return SessionQuestion.Answer.valueOf(Objects.requireNonNull(Query.terminating(on, query)));
+                return question.askPostgres(this);
             } catch (SQLException e) {
                 if (Problems.isOfConnection(e)) {
                     throw e;
                 }
                 return SessionQuestion.Answer.FORBIDDEN;
             }
-        });
+        }
+
+        @Override
+        public int pid() throws SQLException {
+            return connection.unwrap(PGConnection.class).getBackendPID();
+        }
+
+        @Override
+        public String valueOf(String query) throws SQLException {
+            return Objects.requireNonNull(Query.terminating(connection, query));
+        }
     }
 
     @Override
