@@ -11,17 +11,21 @@ final class Aim {
         HOLD_UNLIMITED,
         /** Comes last, so that the wait for other work uses up none of the time limit. */
         HOLD_LIMITED,
-        GO_ON
+        GO_ON,
+        /** Lets the work go on that sends nothing during the fault. */
+        END_PAUSE
     }
 
     private final Set<Work> toHold = ConcurrentHashMap.newKeySet();
     private final CountDownLatch fault = new CountDownLatch(1);
+    private final CountDownLatch pause = new CountDownLatch(1);
 
     void obey(Command command) {
         switch (command) {
-            case HOLD_UNLIMITED -> toHold.addAll(EnumSet.complementOf(EnumSet.of(Work.TIME_LIMIT)));
-            case HOLD_LIMITED -> toHold.add(Work.TIME_LIMIT);
+            case HOLD_UNLIMITED -> toHold.addAll(EnumSet.complementOf(EnumSet.copyOf(Work.withTimeLimit())));
+            case HOLD_LIMITED -> toHold.addAll(Work.withTimeLimit());
             case GO_ON -> fault.countDown();
+            case END_PAUSE -> pause.countDown();
         }
     }
 
@@ -33,7 +37,7 @@ final class Aim {
     void awaitFault(Work work) {
         Event.print(Event.Kind.AWAITS_FAULT, work, Thread.currentThread());
         try {
-            fault.await();
+            (work == Work.PAUSING_LOOP ? pause : fault).await();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException(e);

@@ -7,8 +7,11 @@ import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.Id;
 import jakarta.persistence.Table;
 import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.concurrent.atomic.AtomicLong;
 import org.springframework.core.NestedExceptionUtils;
+import org.springframework.jdbc.CannotGetJdbcConnectionException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.orm.jpa.JpaTransactionManager;
@@ -44,7 +47,7 @@ final class Clerk {
     private final TransactionTemplate transaction;
     private final EntityManager entities;
     private final TransactionTemplate jpaTransaction;
-    private final AtomicLong orderToRetry = new AtomicLong(1);
+    private final AtomicLong orderToRetry = new AtomicLong();
 
     Clerk(Aim aim, Setup setup, JdbcTemplate database, TransactionTemplate transaction, EntityManagerFactory jpa) {
         this.aim = aim;
@@ -94,7 +97,11 @@ final class Clerk {
             case TIME_LIMIT -> billWithRetries(work, meetsFault);
             case AUTOCOMMIT, REPORT ->
                 database.execute((Connection connection) -> append(connection, work, meetsFault));
+            case EAGER -> appendAfterOutage(work, meetsFault);
             case RETRY -> {
+                if (orderToRetry.get() == 0) { // another instance may have billed before
+                    orderToRetry.set(firstUncharged(database, work));
+                }
                 database.update(insertCharge(work, orderToRetry.get(), meetsFault));
                 yield orderToRetry.getAndIncrement();
             }
@@ -139,10 +146,40 @@ final class Clerk {
     /** Keeps its connection, so that the fault meets the write and not a borrow. */
     private long append(Connection connection, Work work, boolean meetsFault) {
         var session = new JdbcTemplate(new SingleConnectionDataSource(connection, true));
-        long order = session.queryForObject("select coalesce(max(id), 0) + 1 from " + work.charges(), Long.class);
+        long order = firstUncharged(session, work);
         hold(work, meetsFault);
         session.update(insertCharge(work, order, meetsFault));
         return order;
+    }
+
+    /** Sits the fault out, and sends a statement of 3 s as soon as the pool has a connection. The node may still be disconnected then. */
+    private long appendAfterOutage(Work work, boolean meetsFault) {
+        if (!meetsFault) {
+            return database.execute((Connection connection) -> append(connection, work, false));
+        }
+        long order = firstUncharged(database, work);
+        database.execute((Connection connection) -> {
+            hold(work, true);
+            try (Statement statement = connection.createStatement()) {
+                return statement.execute("select 1");
+            } catch (SQLException outage) {
+                return false;
+            }
+        });
+        while (true) {
+            try {
+                database.update(insertCharge(work, order, false) + " from (select " + dialect.sleep(3) + " as x) slow");
+                return order;
+            } catch (CannotGetJdbcConnectionException e) {
+                if (!pause(20)) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private static long firstUncharged(JdbcTemplate session, Work work) {
+        return session.queryForObject("select coalesce(max(id), 0) + 1 from " + work.charges(), Long.class);
     }
 
     private String insertCharge(Work work, long order, boolean meetsFault) {
@@ -157,10 +194,14 @@ final class Clerk {
         }
     }
 
-    /** Returns false if the work is to stop. */
     private static boolean pause() {
+        return pause(1000);
+    }
+
+    /** Returns false if the work is to stop. */
+    private static boolean pause(long millis) {
         try {
-            Thread.sleep(1000);
+            Thread.sleep(millis);
             return true;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -12,6 +12,10 @@ enum Dialect {
         return this == POSTGRES ? "generate_series(1, 1000) seq" : "seq_1_to_1000";
     }
 
+    String sleep(int seconds) {
+        return (this == POSTGRES ? "pg_sleep(" : "sleep(") + seconds + ")";
+    }
+
     String close(Gate gate) {
         return this == POSTGRES ? "pg_advisory_lock(" + lock(gate) + ")" : "get_lock(" + lock(gate) + ", 3600)";
     }

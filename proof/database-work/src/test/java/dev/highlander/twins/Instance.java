@@ -9,24 +9,44 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.BiFunction;
 
-/** A running {@link TwinApplication}, and the events that it had printed at the last {@link #refresh()}. */
+/** A running {@link TwinApplication}, perhaps with a standby, and the events that they had printed at the last {@link #refresh()}. */
 final class Instance {
     final NodeProcess process;
     private final Set<Work> works;
+    private final BiFunction<String, String, NodeProcess> starter;
+    private final List<NodeProcess> processes = new ArrayList<>();
     private List<Event> events = List.of();
     private OptionalLong endMillis = OptionalLong.empty();
 
     Instance(Twin twin, Scenario scenario, String url, Launcher launcher, Path logs) {
-        List<String> arguments = new ArrayList<>(List.of(
-                twin.name(), scenario.setup().name(), scenario.crew().name(), "--spring.datasource.url=" + url));
-        arguments.addAll(scenario.setup().arguments());
         this.works = scenario.crew().works();
-        this.process = NodeProcess.start(
-                Names.of(twin), logs.resolve(Names.of(twin) + ".out"), launcher.command(twin, arguments));
+        this.starter = (suffix, itsUrl) -> {
+            List<String> arguments = new ArrayList<>(List.of(
+                    twin.name(), scenario.setup().name(), scenario.crew().name(), "--spring.datasource.url=" + itsUrl));
+            arguments.addAll(scenario.setup().arguments());
+            String name = Names.of(twin) + suffix;
+            return NodeProcess.start(name, logs.resolve(name + ".out"), launcher.command(twin, arguments));
+        };
+        this.process = starter.apply("", url);
+        processes.add(process);
+    }
+
+    void startStandby(String url) {
+        processes.add(starter.apply("-standby", url));
+    }
+
+    boolean isReady() {
+        return processes.stream().allMatch(each -> linesOf(each).contains(TwinApplication.READY));
+    }
+
+    void close() {
+        processes.forEach(NodeProcess::close);
     }
 
     void refresh() {
@@ -36,8 +56,16 @@ final class Instance {
         if (!process.isAlive()) {
             endMillis = OptionalLong.of(System.currentTimeMillis());
         }
-        try (var lines = Files.lines(process.log(), StandardCharsets.ISO_8859_1)) {
-            events = lines.flatMap(line -> Event.parse(line).stream()).toList();
+        events = processes.stream()
+                .flatMap(each -> linesOf(each).stream())
+                .flatMap(line -> Event.parse(line).stream())
+                .sorted(Comparator.comparingLong(Event::epochMillis))
+                .toList();
+    }
+
+    private static List<String> linesOf(NodeProcess process) {
+        try {
+            return Files.readAllLines(process.log(), StandardCharsets.ISO_8859_1);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

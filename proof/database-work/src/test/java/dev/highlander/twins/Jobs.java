@@ -46,6 +46,18 @@ class Jobs {
         clerk.run(Work.TIME_LIMIT);
     }
 
+    @Scheduled(fixedDelay = 200)
+    @ClusterSingleton(value = "short-limit", timeLimit = "25s")
+    public void shortLimit() {
+        clerk.run(Work.SHORT_LIMIT);
+    }
+
+    @Scheduled(fixedDelay = DELAY_MILLIS)
+    @ClusterSingleton("eager")
+    public void eager() {
+        clerk.run(Work.EAGER);
+    }
+
     @Scheduled(fixedDelay = DELAY_MILLIS)
     @ClusterSingleton("retry")
     public void retry() {

@@ -16,6 +16,7 @@ final class Network {
     private static final String SPARED_PORTS = "33000:39999";
     private static final String FIRST_PORTS = "40000:49999";
     private static final String LATER_PORTS = "50000:59999";
+    private static final int SPARED_SERVER_PORT = 60_000;
 
     /** Refuses a network that is in use, whose firewall the drill must not change. */
     Network() throws IOException {
@@ -30,6 +31,13 @@ final class Network {
     /** No fault strikes the connections that exist now. */
     void spareOpenConnections() throws IOException {
         connectFrom(FIRST_PORTS);
+    }
+
+    /** Returns another port of the same server. The first cut spares the connections to that port. */
+    int openSparedPort(int serverPort) throws IOException {
+        redirect(SPARED_SERVER_PORT, serverPort);
+        run("iptables -w -I INPUT -p tcp -m conntrack --ctorigdstport " + SPARED_SERVER_PORT + " -j ACCEPT");
+        return SPARED_SERVER_PORT;
     }
 
     void cut(int serverPort) throws IOException {

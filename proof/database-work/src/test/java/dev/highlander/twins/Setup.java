@@ -13,7 +13,9 @@ enum Setup {
     FENCE,
     KEEPALIVES,
     /** Has one connection for each job. */
-    FULL_POOL;
+    FULL_POOL,
+    /** Each twin with Highlander has a standby that no fault strikes, and an {@code outlast} that a cut of a minute exceeds. */
+    TWO_INSTANCES;
 
     Dialect dialect() {
         return this == MARIADB ? Dialect.MARIADB : Dialect.POSTGRES;
@@ -38,6 +40,7 @@ enum Setup {
                         "--spring.datasource.tomcat.initial-size=0");
             case VIRTUAL_THREADS -> List.of("--spring.threads.virtual.enabled=true");
             case FENCE -> List.of("--highlander.fence-transactions=true");
+            case TWO_INSTANCES -> List.of("--highlander.outlast=10s");
             case FULL_POOL ->
                 List.of("--spring.datasource.hikari.maximum-pool-size="
                         + Crew.JOBS.works().size());

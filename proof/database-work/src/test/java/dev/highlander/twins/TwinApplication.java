@@ -23,6 +23,8 @@ import org.springframework.transaction.PlatformTransactionManager;
 @EnableAutoConfiguration
 @EnableScheduling
 final class TwinApplication {
+    static final String READY = "The twin is ready.";
+
     private TwinApplication() {}
 
     /** The arguments are the twin, the setup, the crew, and Spring's properties. */
@@ -47,8 +49,10 @@ final class TwinApplication {
         if (Twin.valueOf(args[0]) == Twin.PLAIN && crew != Crew.JOBS) {
             var threads = new SimpleAsyncTaskExecutor();
             threads.setVirtualThreads(setup == Setup.VIRTUAL_THREADS);
-            List.of("loop", "lockingLoop").forEach(name -> threads.execute(context.getBean(name, Runnable.class)));
+            List.of("loop", "pausingLoop", "lockingLoop")
+                    .forEach(name -> threads.execute(context.getBean(name, Runnable.class)));
         }
+        System.out.println(READY);
         new BufferedReader(new InputStreamReader(System.in, US_ASCII))
                 .lines()
                 .map(Aim.Command::valueOf)
@@ -76,6 +80,12 @@ final class TwinApplication {
         @ClusterSingleton("loop")
         Runnable loop(Clerk clerk) {
             return () -> clerk.loop(Work.LOOP);
+        }
+
+        @Bean
+        @ClusterSingleton("pausing-loop")
+        Runnable pausingLoop(Clerk clerk) {
+            return () -> clerk.loop(Work.PAUSING_LOOP);
         }
 
         @Bean

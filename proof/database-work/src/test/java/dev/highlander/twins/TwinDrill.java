@@ -67,8 +67,14 @@ final class TwinDrill {
             require("start", (twin, instance) -> twin != Twin.PLAIN || instance.hasBegun());
             Files.createFile(logs.resolve(STARTED));
             require("bill", (twin, instance) -> instance.allHaveBilled());
+            if (scenario.setup() == Setup.TWO_INSTANCES) {
+                startStandbys();
+            }
             send(Command.HOLD_UNLIMITED);
-            require("await the fault", (twin, instance) -> instance.worksNotHeld(books.get(twin)) == 1);
+            require(
+                    "await the fault",
+                    (twin, instance) -> instance.worksNotHeld(books.get(twin))
+                            == Work.withTimeLimit().size());
             send(Command.HOLD_LIMITED);
             require("await the fault", (twin, instance) -> instance.worksNotHeld(books.get(twin)) == 0);
             servers.awaitStandby();
@@ -76,8 +82,16 @@ final class TwinDrill {
             awaitRecovery(faultEndMillis);
             return judge(faultEndMillis);
         } finally {
-            instances.values().forEach(instance -> instance.process.close());
+            instances.values().forEach(Instance::close);
         }
+    }
+
+    private void startStandbys() throws IOException, InterruptedException {
+        int port = network.openSparedPort(servers.port());
+        for (Twin twin : List.of(Twin.RELEASED, Twin.CURRENT)) {
+            instances.get(twin).startStandby(servers.urlOfApplication(twin).replace(":" + servers.port(), ":" + port));
+        }
+        require("get a standby", (twin, instance) -> instance.isReady());
     }
 
     private void openBooks() {
@@ -117,6 +131,9 @@ final class TwinDrill {
             case FREEZE -> signal("CONT");
             case SHUTDOWN -> signal("TERM");
         }
+        if (fault != Fault.SHUTDOWN) {
+            send(Command.END_PAUSE);
+        }
         if (!serverCrashes && fault != Fault.SHUTDOWN) {
             Thread.sleep(LONG_GATE_DELAY.toMillis());
             open(Gate.LONG);
@@ -128,7 +145,7 @@ final class TwinDrill {
         long deadline = faultEndMillis + HANG_LIMIT.toMillis();
         awaitAll(deadline, (twin, instance) -> {
             if (instance.allHaveRecovered(faultEndMillis)) {
-                instance.process.close(); // leaves the processor to the other scenarios
+                instance.close(); // leaves the processor to the other scenarios
             }
             return instance.hasEnded();
         });

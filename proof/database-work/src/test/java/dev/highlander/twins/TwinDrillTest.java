@@ -45,6 +45,10 @@ class TwinDrillTest {
         drill(Stream.of(
                         // The remedies for a transaction that blocks the next term.
                         scenarios(Fault.CUT_60, Crew.ALL, Setup.FENCE, Setup.KEEPALIVES),
+                        // The standby takes over, and waits for rows of the instance that is cut off.
+                        scenarios(Fault.CUT_60, Crew.JOBS, Setup.TWO_INSTANCES),
+                        // This pool connects on the borrower's thread, so it is back before the node.
+                        scenarios(Fault.RESTART, Crew.JOBS, Setup.TOMCAT),
                         // In these, Highlander can't ask the server about a session.
                         scenarios(Fault.FORGOTTEN, Crew.JOBS, Setup.PGBOUNCER, Setup.MARIADB),
                         // A loop that loses its key would free a connection.

@@ -69,10 +69,22 @@ class VerdictTest {
             for (Harm harm : Harm.values()) {
                 assertThat(Crew.JOBS.works())
                         .filteredOn(job -> prices.lists(new Scenario(Setup.POSTGRES, cut, Crew.ALL), job, harm))
-                        .isSubsetOf(Work.TIME_LIMIT);
+                        .isSubsetOf(Work.withTimeLimit());
             }
         }
         assertThat(prices.rows()).isNotEmpty();
+    }
+
+    @Test
+    void the_manual_excuses_no_double_row_and_no_hang_in_a_healing_cut() throws IOException {
+        Prices prices = Prices.ofManual();
+
+        for (Fault cut : List.of(Fault.CUT_5, Fault.CUT_30, Fault.CUT_60, Fault.TWO_CUTS)) {
+            Scenario scenario = new Scenario(Setup.POSTGRES, cut, Crew.ALL);
+            assertThat(Work.values())
+                    .noneMatch(work ->
+                            prices.lists(scenario, work, Harm.DOUBLE_ROW) || prices.lists(scenario, work, Harm.HANG));
+        }
     }
 
     private static Outcome goesOn(int doubleRows, int missingRows, int failures, int seconds) {

@@ -1,5 +1,6 @@
 package dev.highlander.twins;
 
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The kinds of work in the order of {@link Crew}. Each has its own key and tables. {@code docs/reference/outages.md} describes them. */
@@ -9,11 +10,14 @@ enum Work {
     JPA(null),
     AUTOCOMMIT(null),
     TIME_LIMIT(null),
+    SHORT_LIMIT(null),
+    EAGER(null),
     RETRY(Gate.SHORT),
     ROW_LOCKS(Gate.SHORT),
     REPORT(Gate.LONG),
     PURGE(Gate.LONG),
     LOOP(null),
+    PAUSING_LOOP(null),
     LOCKING_LOOP(null),
     POLLER(null),
     LOCKING_POLLER(null),
@@ -32,6 +36,10 @@ enum Work {
 
     Work(@Nullable Gate gate) {
         this.gate = gate;
+    }
+
+    static Set<Work> withTimeLimit() {
+        return Set.of(TIME_LIMIT, SHORT_LIMIT);
     }
 
     boolean locksItsOrder() {
