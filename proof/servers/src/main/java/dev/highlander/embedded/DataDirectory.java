@@ -3,6 +3,7 @@ package dev.highlander.embedded;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -168,6 +169,16 @@ final class DataDirectory {
             ProcessHandle.allProcesses()
                     .filter(process -> here.equals(link(process, "cwd")) && program.equals(link(process, "exe")))
                     .forEach(ProcessHandle::destroyForcibly);
+        }
+    }
+
+    /** Deletes the lock files of a crashed server. They keep the next one from starting if another process has got the same id. */
+    void unlock() throws IOException {
+        killStrays();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(path, "{postmaster.pid,.s.PGSQL.*.lock}")) {
+            for (Path file : files) {
+                Files.deleteIfExists(file);
+            }
         }
     }
 

@@ -18,10 +18,11 @@ final class ServerControl implements AutoCloseable {
     private static final Duration TIMEOUT_WITH_STRAYS = Duration.ofMillis(500);
 
     private static final String PORT_TAKEN = "Address already in use";
+    private static final String LOCKED = "\"postmaster.pid\" already";
     private static final String STRAYS = "pre-existing shared memory block";
 
     /** Signs of an earlier run whose processes are still on their way out. */
-    private static final String[] PASSING = {PORT_TAKEN, STRAYS, "\"postmaster.pid\" already"};
+    private static final String[] PASSING = {PORT_TAKEN, STRAYS, LOCKED};
 
     final int major;
     final DataDirectory data;
@@ -108,6 +109,8 @@ final class ServerControl implements AutoCloseable {
             } else {
                 if (log.contains(STRAYS) && waited > TIMEOUT_WITH_STRAYS.toNanos()) {
                     data.killStrays();
+                } else if (log.contains(LOCKED) && waited > TIMEOUT_WITH_STRAYS.toNanos()) {
+                    data.unlock();
                 }
                 pause();
             }

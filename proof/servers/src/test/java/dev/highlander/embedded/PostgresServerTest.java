@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
@@ -73,6 +76,28 @@ class PostgresServerTest {
                 server.startAgain();
                 assertThat(rows(server, "postgres")).isEqualTo(crashes);
             }
+        }
+    }
+
+    @Test
+    @Tag("thorough")
+    void a_crashed_server_starts_again_although_another_process_has_its_id() throws IOException, SQLException {
+        try (PostgresServer server = PostgresServer.start(18);
+                PostgresServer other = PostgresServer.start(18)) {
+            insert(server, "postgres");
+            server.crash();
+            Path lockFile = server.dataDirectory().resolve("postmaster.pid");
+            List<String> lines = Files.readAllLines(lockFile);
+            lines.set(
+                    0,
+                    Files.readAllLines(other.dataDirectory().resolve("postmaster.pid"))
+                            .get(0));
+            Files.write(lockFile, lines);
+
+            server.startAgain();
+
+            assertThat(rows(server, "postgres")).isEqualTo(1);
+            assertThat(other.isRunning()).isTrue();
         }
     }
 
