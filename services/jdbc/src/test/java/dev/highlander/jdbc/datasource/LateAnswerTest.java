@@ -14,6 +14,7 @@ import dev.highlander.jdbc.internal.connection.SessionAsker;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -123,6 +124,26 @@ class LateAnswerTest {
         assertThat(outcomeOfCommit(this::askServer)).isEqualTo("08006");
 
         awaitEndOfSession();
+    }
+
+    @Test
+    void a_batch_that_fails_by_its_socket_timeout_loses_its_session_although_its_last_statement_began_late()
+            throws Exception {
+        url += "&socketTimeout=6&sslmode=disable";
+
+        assertThat(outcomeOf(connection -> () -> executeEndlessBatch(connection), this::askServer))
+                .isEqualTo("08006");
+
+        awaitEndOfSession();
+    }
+
+    /** The server does not notice that the client has left, as long as it works on the second statement. */
+    private void executeEndlessBatch(Connection connection) throws SQLException {
+        wire.heal();
+        Statement batch = connection.createStatement();
+        batch.addBatch("do 'begin perform pg_sleep(2); end'");
+        batch.addBatch("do 'begin perform pg_sleep(600); end'");
+        batch.executeBatch();
     }
 
     @Test

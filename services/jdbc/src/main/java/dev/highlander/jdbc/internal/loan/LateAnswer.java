@@ -86,11 +86,18 @@ record LateAnswer(TiedConnection connection, Call call, CallSession session, Run
 
     /**
      * After a timeout, or a reset from a firewall, the server still has the session. But a reset can also come from Pgpool-II, which may
-     * have given the session to a stranger at any time since the call.
+     * have given the session to a stranger at any time since the call. With a timeout, the session is the call's own until just before the
+     * driver closes the socket, and the last statement of a batch may have begun long after the call.
      */
     private void endSessionIfBroken() {
         if (connection.isBroken()) {
-            connection.ending.end(session, Moment.ago(call.age().minus(SessionQuestion.State.TOLERANCE)));
+            long toleranceNanos = SessionQuestion.State.TOLERANCE.toNanos();
+            long abortNanos = Moment.ago(call.age()).nanos() + toleranceNanos;
+            Moment timedOut = call.timedOut;
+            if (timedOut != null) {
+                abortNanos = Math.max(abortNanos, timedOut.nanos() - toleranceNanos);
+            }
+            connection.ending.end(session, new Moment(abortNanos));
         }
     }
 }

@@ -244,6 +244,9 @@ final class TiedConnection {
     private Optional<Object> run(Call call, Work<Optional<Object>> work) throws SQLException {
         try {
             return work.run();
+        } catch (SQLException e) {
+            call.failed(e);
+            throw e;
         } finally {
             calls.end(call);
             CompletableFuture<?> cancel = call.cancel;
