@@ -2,7 +2,7 @@ package dev.highlander.twins;
 
 import java.time.Duration;
 
-/** The outages of {@code docs/reference/outages.md}. */
+/** The outages of {@code proof/drills/outages.md}. */
 enum Fault {
     CUT_5(5),
     CUT_30(30),

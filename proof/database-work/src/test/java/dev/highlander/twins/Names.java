@@ -2,7 +2,7 @@ package dev.highlander.twins;
 
 import java.util.Locale;
 
-/** Spells constants as the manual and the drill's options do, such as {@code cut-30}. */
+/** Spells constants as the table of prices and the drill's options do, such as {@code cut-30}. */
 final class Names {
     private Names() {}
 

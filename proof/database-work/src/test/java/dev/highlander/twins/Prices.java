@@ -9,15 +9,15 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** The manual's table of the cases in which a singleton may be worse off than a twin. */
+/** The table of the cases in which a singleton may be worse off than a twin. */
 record Prices(List<Price> rows) {
-    static final Path PAGE = Path.of("../../docs/reference/outages.md");
+    static final Path PAGE = Path.of("../drills/outages.md");
     static final String HEADER = "| work | outage | setup | price | remedy |";
     private static final Pattern NAME = Pattern.compile("`([^`]+)`");
 
     record Price(Set<Work> works, Set<Fault> faults, Set<Setup> setups, Set<Harm> harms) {}
 
-    static Prices ofManual() throws IOException {
+    static Prices ofPage() throws IOException {
         return parse(Files.readAllLines(PAGE));
     }
 

@@ -159,7 +159,7 @@ final class TwinDrill {
 
     private List<Verdict> judge(long faultEndMillis) throws IOException {
         openBooks(); // a crash has ended the first sessions
-        Prices prices = Prices.ofManual();
+        Prices prices = Prices.ofPage();
         List<Verdict> verdicts = new ArrayList<>();
         for (Work work : scenario.crew().works()) {
             Map<Twin, Outcome> outcomes = new EnumMap<>(Twin.class);

@@ -62,8 +62,8 @@ class VerdictTest {
     }
 
     @Test
-    void the_manual_excuses_no_job_in_a_healing_cut_unless_its_time_limit_expires() throws IOException {
-        Prices prices = Prices.ofManual();
+    void the_table_excuses_no_job_in_a_healing_cut_unless_its_time_limit_expires() throws IOException {
+        Prices prices = Prices.ofPage();
 
         for (Fault cut : List.of(Fault.CUT_5, Fault.CUT_30, Fault.CUT_60, Fault.TWO_CUTS)) {
             for (Harm harm : Harm.values()) {
@@ -76,8 +76,8 @@ class VerdictTest {
     }
 
     @Test
-    void the_manual_excuses_no_double_row_and_no_hang_in_a_healing_cut() throws IOException {
-        Prices prices = Prices.ofManual();
+    void the_table_excuses_no_double_row_and_no_hang_in_a_healing_cut() throws IOException {
+        Prices prices = Prices.ofPage();
 
         for (Fault cut : List.of(Fault.CUT_5, Fault.CUT_30, Fault.CUT_60, Fault.TWO_CUTS)) {
             Scenario scenario = new Scenario(Setup.POSTGRES, cut, Crew.ALL);

@@ -3,7 +3,7 @@ package dev.highlander.twins;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The kinds of work in the order of {@link Crew}. Each has its own key and tables. {@code docs/reference/outages.md} describes them. */
+/** The kinds of work in the order of {@link Crew}. Each has its own key and tables. {@code proof/drills/outages.md} describes them. */
 enum Work {
     COMMITS(null),
     TRANSACTIONAL(null),
