@@ -61,7 +61,20 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * An abort must end a task's wait for a frozen server, or the JVM is halted. Each test freezes a server under one task for each data
- * source and each place. The table in docs/reference/connections.md shows the results.
+ * source and each place. These calls do not end, so a warning names them and the JVM is halted:
+ *
+ * <ul>
+ *   <li>None on Postgres with a known data source, with Agroal in {@code ofPool}, or with HikariCP over a wrapper that supports
+ *       {@code unwrap}. None with HikariCP on Postgres and MySQL, also over TLS, or on MariaDB and H2.
+ *   <li>Tomcat's pool with a hook, on Postgres: taking a connection.
+ *   <li>Agroal on Postgres: giving back; in 3.2, unlike 3.0, also taking a connection.
+ *   <li>A subclass of HikariCP on Postgres or MySQL: taking a connection; on Postgres over TLS, also sending much data.
+ *   <li>A subclass of HikariCP on MariaDB or H2: all.
+ * </ul>
+ *
+ * <p>A call in place ends only if the driver's abort works. MariaDB's driver first logs in to the frozen server, H2's does nothing, and a
+ * TLS socket waits for the thread that writes to it. Tomcat's copy of DBCP is tested only for taking a connection, a statement and a
+ * commit.
  */
 @Tag("thorough")
 @EnabledOnOs(OS.LINUX)
