@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A receiver drops a nonce that it has seen, and a message for another member. Outsiders can still see who talks to whom, how
  * much and when.
+ *
+ * <p>The encryption of JGroups is not used, because it leaves headers and empty messages readable, and does not support AES-GCM.
  */
 final class Seal extends Protocol {
     private static final int NONCE_BYTES = 12;
