@@ -48,7 +48,7 @@ public final class ManyKeys implements AutoCloseable {
     private final List<NodeProcess> nodes = new ArrayList<>();
     private int generation;
 
-    /** What was measured; times in nanoseconds, heaps in bytes. */
+    /** The figures for one number of keys. Times are in nanoseconds, and heaps in bytes. */
     record Row(
             int keys,
             int connections,
