@@ -31,12 +31,14 @@ public final class UnusedTerms {
         return WORD + key + " " + token + " " + previous;
     }
 
-    /** Returns false if {@code text} is about something else. */
+    /** Returns false if {@code text} is about something else. The texts of different nodes may arrive in any order. */
     public boolean hear(String text) {
         String[] words = text.startsWith(WORD) ? text.split(" ", -1) : new String[0];
         try {
             if (words.length == 4) {
-                remember(words[1], new Unused(Long.parseLong(words[2]), Long.parseLong(words[3])));
+                Unused heard = new Unused(Long.parseLong(words[2]), Long.parseLong(words[3]));
+                Unused known = latest.getOrDefault(words[1], heard);
+                remember(words[1], known.token > heard.token ? known : heard);
             }
             return words.length == 4;
         } catch (NumberFormatException e) {

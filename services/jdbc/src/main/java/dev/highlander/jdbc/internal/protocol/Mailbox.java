@@ -43,6 +43,8 @@ final class Mailbox {
     private boolean isPolled;
     private boolean skips;
     private boolean unread;
+    /** Whether the next take waits for a read. No poll sets this, or polls could starve the take. */
+    private boolean isReadOwed;
 
     private record Id(String sender, long number) {}
 
@@ -89,8 +91,7 @@ final class Mailbox {
             return unconfirmed;
         }
         if (unread) {
-            unread = false;
-            return new Request.Hear();
+            return hear();
         }
         return seen.entrySet().stream()
                 .filter(each ->
@@ -99,6 +100,25 @@ final class Mailbox {
                 .max(Comparator.comparingLong(Id::number)) // this also deletes the sender's earlier texts
                 .map(id -> new Request.Forget(id.sender, id.number))
                 .orElse(null);
+    }
+
+    /**
+     * Records that keys were read. Their take must follow the texts that the last poll has counted. If a term {@code hasPassedUnseen}, its
+     * text may be newer than the last read, so a table that was not empty is read again.
+     */
+    void readKeys(boolean hasPassedUnseen) {
+        isReadOwed |= unread || (hasPassedUnseen && !seen.isEmpty());
+    }
+
+    boolean isReadOwed() {
+        return isReadOwed;
+    }
+
+    /** The caller must send the returned request. */
+    Request hear() {
+        unread = false;
+        isReadOwed = false;
+        return new Request.Hear();
     }
 
     /** Whether a text waits for its first attempt. */

@@ -602,6 +602,9 @@ public final class TableProtocol {
     }
 
     private @Nullable Request nextTowardsKey(Life present) {
+        if (mailbox.isReadOwed() && allows(Request.AboutTexts.class)) {
+            return mailbox.hear(); // a text may say that the key's last term was unused
+        }
         Request take = questions.awaitsNotes() ? null : nextTake(present);
         Request request = take == null ? watchlist.nextFree(now.at()) : take;
         return request == null ? watchlist.nextRead(now.at()) : request;
@@ -734,6 +737,7 @@ public final class TableProtocol {
 
     private boolean repliedAboutKeys(Request request, Reply reply) {
         if (request instanceof Request.CreateAndFindFree find && reply instanceof Reply.Keys keys) {
+            mailbox.readKeys(wanted.showsUnseenTerm(keys));
             if (life != null) { // the next life reads all keys again
                 readFreeAt = Math.min(readFreeAt, wanted.found(find, keys, life.server, now.at(), actions));
             }

@@ -149,6 +149,12 @@ final class WantedKeys {
         open.forEach(key -> unknown.put(key, contest(key).name));
     }
 
+    /** Whether a key is free after a term that this node has never seen. Call this before {@link #found}. */
+    boolean showsUnseenTerm(Reply.Keys keys) {
+        return keys.tokens().entrySet().stream()
+                .anyMatch(row -> open.contains(row.getKey()) && row.getValue() > contest(row.getKey()).highest);
+    }
+
     /** Returns when to read the keys again because one of them waits by rule 16, or {@link Long#MAX_VALUE}. */
     long found(Request.CreateAndFindFree find, Reply.Keys keys, Server server, long now, List<Action> actions) {
         unknown.keySet().removeAll(find.keys().keySet());

@@ -7,6 +7,7 @@ import dev.highlander.jdbc.internal.protocol.Reply.TextRow;
 import dev.highlander.jdbc.internal.protocol.Request.Tokens;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -200,7 +201,9 @@ final class SimTables {
             say.texts().forEach((number, text) -> texts.add(new TextRow(say.sender(), number, text)));
             return new Reply.Rows(say.texts().size());
         } else if (request instanceof Request.Hear) {
-            return new Reply.Texts(List.copyOf(texts));
+            return new Reply.Texts(texts.stream()
+                    .sorted(Comparator.comparing(TextRow::sender).thenComparingLong(TextRow::number))
+                    .toList());
         } else if (request instanceof Request.Forget forget) {
             texts.removeIf(row -> row.sender().equals(forget.sender()) && row.number() <= forget.upTo());
             return new Reply.Rows(1);
