@@ -112,8 +112,8 @@ class GuardDeadlineTest {
         assertThat(first.out()).filteredOn(line -> line.startsWith("up ")).hasSize(1);
     }
 
-    /** What the command tells about its stop, and the status that the wrapper then ends with. */
-    private List<String> lose(String onLoss) throws Exception {
+    /** Takes the key away, and checks all that the command has printed. */
+    private void lose(String onLoss, String... printed) throws Exception {
         Wrapper run = Wrapper.start(
                 "run",
                 "--key",
@@ -138,17 +138,17 @@ class GuardDeadlineTest {
         run.awaitErr("highlander: job: sh is stopped; standing by");
         run.close();
         run.await(); // reads standard output to its end
-        return run.out();
+        assertThat(run.out()).as("%s", run).containsExactly(printed);
     }
 
     @Test
     void on_loss_the_command_is_asked_to_end() throws Exception {
-        assertThat(lose("term")).containsExactly("up", "asked");
+        lose("term", "up", "asked");
     }
 
     @Test
     void on_loss_the_command_is_killed_at_once_if_that_is_wanted() throws Exception {
-        assertThat(lose("kill")).containsExactly("up");
+        lose("kill", "up");
     }
 
     @Test
