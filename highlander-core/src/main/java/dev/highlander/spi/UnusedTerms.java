@@ -31,7 +31,10 @@ public final class UnusedTerms {
         return WORD + key + " " + token + " " + previous;
     }
 
-    /** Returns false if {@code text} is about something else. The texts of different nodes may arrive in any order. */
+    /**
+     * Remembers the unused term that {@code text} reports, or returns false if the text is about something else. The term with the highest
+     * token wins, because the texts of different nodes may arrive in any order.
+     */
     public boolean hear(String text) {
         String[] words = text.startsWith(WORD) ? text.split(" ", -1) : new String[0];
         try {

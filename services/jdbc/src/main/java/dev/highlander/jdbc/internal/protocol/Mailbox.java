@@ -43,7 +43,7 @@ final class Mailbox {
     private boolean isPolled;
     private boolean skips;
     private boolean unread;
-    /** Whether the next take waits for a read. No poll sets this, or polls could starve the take. */
+    /** Whether the texts must be read before the next take. No poll sets this, because frequent polls would starve the take. */
     private boolean isReadOwed;
 
     private record Id(String sender, long number) {}
@@ -103,18 +103,18 @@ final class Mailbox {
     }
 
     /**
-     * Records that keys were read. Their take must follow the texts that the last poll has counted. If a term {@code hasPassedUnseen}, its
-     * text may be newer than the last read, so a table that was not empty is read again.
+     * Makes the next take wait for a read of the texts, if the last poll has counted some that are still unread. It also waits if a key
+     * {@code hasUnseenTerm} and the table had texts at the last read, because that term's text may have arrived since.
      */
-    void readKeys(boolean hasPassedUnseen) {
-        isReadOwed |= unread || (hasPassedUnseen && !seen.isEmpty());
+    void keysWereRead(boolean hasUnseenTerm) {
+        isReadOwed |= unread || (hasUnseenTerm && !seen.isEmpty());
     }
 
     boolean isReadOwed() {
         return isReadOwed;
     }
 
-    /** The caller must send the returned request. */
+    /** The caller must send the returned request, because the texts now count as read. */
     Request hear() {
         unread = false;
         isReadOwed = false;

@@ -12,7 +12,7 @@ public sealed interface Request {
         Map<String, ?> keys();
     }
 
-    /** A request to the table of texts. Taking keys does not depend on it. */
+    /** A request to the table of texts. A take may wait for one read, but goes ahead if that read fails. */
     sealed interface AboutTexts extends Request {}
 
     /** A request for certificates of death. They only save time, so taking keys does not depend on it. */

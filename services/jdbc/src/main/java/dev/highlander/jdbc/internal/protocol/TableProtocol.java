@@ -737,7 +737,7 @@ public final class TableProtocol {
 
     private boolean repliedAboutKeys(Request request, Reply reply) {
         if (request instanceof Request.CreateAndFindFree find && reply instanceof Reply.Keys keys) {
-            mailbox.readKeys(wanted.showsUnseenTerm(keys));
+            mailbox.keysWereRead(wanted.showsUnseenTerm(keys));
             if (life != null) { // the next life reads all keys again
                 readFreeAt = Math.min(readFreeAt, wanted.found(find, keys, life.server, now.at(), actions));
             }

@@ -149,7 +149,7 @@ final class WantedKeys {
         open.forEach(key -> unknown.put(key, contest(key).name));
     }
 
-    /** Whether a key is free after a term that this node has never seen. Call this before {@link #found}. */
+    /** Whether a wanted key is free after a term that this node has never seen. Call this before {@link #found}, which sees it. */
     boolean showsUnseenTerm(Reply.Keys keys) {
         return keys.tokens().entrySet().stream()
                 .anyMatch(row -> open.contains(row.getKey()) && row.getValue() > contest(row.getKey()).highest);

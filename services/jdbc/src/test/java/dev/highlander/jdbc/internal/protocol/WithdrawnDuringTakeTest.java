@@ -141,7 +141,7 @@ final class WithdrawnDuringTakeTest {
     }
 
     @Test
-    void a_direct_handover_reads_the_texts_only_once() {
+    void a_standby_that_has_seen_the_holder_reads_the_texts_only_once() {
         holder.on(new Event.Say("the holder stops"));
         stopHolder();
         next.requests.clear();
