@@ -441,31 +441,32 @@ class FetchingSourcesTest {
 
     @Test
     void polls_do_not_overlap_where_only_the_handler_marks_an_item() {
-        assertThat(overlapsPolls(polled(unfilteredFiles()))).isFalse();
-        assertThat(overlapsPolls(streams(new SftpSimplePatternFileListFilter("*"))))
-                .isFalse();
-        assertThat(overlapsPolls(polled(downloads().localFilter(new AcceptAllFileListFilter<>()))))
-                .isFalse();
-        assertThat(overlapsPolls(polled(unmarkedMails()))).isFalse();
+        assertPollsOverlap(false, polled(unfilteredFiles()));
+        assertPollsOverlap(false, streams(new SftpSimplePatternFileListFilter("*")));
+        assertPollsOverlap(false, polled(downloads().localFilter(new AcceptAllFileListFilter<>())));
+        assertPollsOverlap(false, polled(unmarkedMails()));
     }
 
     @Test
     void all_other_polls_keep_their_overlap() {
-        assertThat(overlapsPolls(notedFiles())).isTrue();
-        assertThat(overlapsPolls(polled(downloads()))).isTrue();
+        assertPollsOverlap(true, notedFiles());
+        assertPollsOverlap(true, polled(downloads()));
         var markedMails = Mail.imapInboundAdapter(mailbox)
                 .headerMapper(new DefaultMailHeaderMapper())
                 .maxFetchSize(1);
         // Two fetches at once would close each other's folder.
-        assertThat(overlapsPolls(polled(markedMails, Pollers.fixedDelay(1000)))).isTrue();
-        assertThat(overlapsPolls(IntegrationFlow.fromSupplier(
-                                () -> "row", adapter -> adapter.poller(poller -> poller.fixedDelay(20)))
-                        .enrichHeaders(Map.of(FileHeaders.FILENAME, "row"))))
-                .isTrue();
+        assertPollsOverlap(true, polled(markedMails, Pollers.fixedDelay(1000)));
+        assertPollsOverlap(
+                true,
+                IntegrationFlow.fromSupplier(() -> "row", adapter -> adapter.poller(poller -> poller.fixedDelay(20)))
+                        .enrichHeaders(Map.of(FileHeaders.FILENAME, "row")));
     }
 
-    /** Uses Boot's scheduler for virtual threads, which begins each poll on a new thread. Ticks end at once only if they get no message. */
-    private boolean overlapsPolls(IntegrationFlowBuilder source) {
+    /**
+     * Uses Boot's scheduler for virtual threads, which begins each poll on a new thread. Ticks end at once only if they get no message.
+     * That also happens during a slow download, so only the case without an overlap counts them.
+     */
+    private void assertPollsOverlap(boolean expected, IntegrationFlowBuilder source) {
         AtomicInteger ticksEnded = new AtomicInteger();
         SimpleAsyncTaskScheduler threadForEachPoll = new SimpleAsyncTaskScheduler();
         threadForEachPoll.setTaskDecorator(poll -> () -> {
@@ -476,12 +477,11 @@ class FetchingSourcesTest {
         Instance instance = new Instance(Annotated.class, source).busy();
         int before = ticksEnded.get();
 
-        soon().until(() -> instance.begun.get() > 1 || ticksEnded.get() > before + 25);
+        soon().until(() -> instance.begun.get() > 1 || (!expected && ticksEnded.get() > before + 25));
 
-        boolean overlaps = instance.begun.get() > 1;
+        assertThat(instance.begun.get() > 1).as("polls overlap").isEqualTo(expected);
         instance.mayGoOn.countDown();
         instance.context.close();
-        return overlaps;
     }
 
     @Test
