@@ -20,6 +20,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tokens and synchronous heartbeats wait for the server's log, and leave no message in it for a consumer of changes. */
 @Tag("thorough")
@@ -74,6 +75,25 @@ final class ForcedFlushTest {
 
             nodes.execute("insert into orders values (1)");
             assertThat(nodes.ask(CHANGES)).isEqualTo("I");
+        }
+    }
+
+    /** Between a commit and its Sync, no timeout of the server runs. The first text is in a request for tokens, and the second in a connect. */
+    @ParameterizedTest
+    @ValueSource(strings = {"with held as", "savepoint highlander"})
+    void a_session_that_is_cut_off_at_the_end_of_a_request_ends(String text) throws Exception {
+        try (PostgresServer server = PostgresServer.start(18);
+                Nodes nodes = new Nodes(server);
+                SilentProxy proxy = new SilentProxy(server.port())) {
+            proxy.fallSilentAfter(text);
+
+            nodes.open(nodes.builder("a").url(server.url(proxy.port())).lease(Nodes.SHORT_LEASE));
+
+            await("the cut").atMost(Nodes.TIMEOUT).until(proxy::isSilent);
+            await("the end of the session")
+                    .atMost(Nodes.TIMEOUT)
+                    .until(() -> nodes.ask("select 1 from pg_stat_activity where application_name = 'a'")
+                            .isEmpty());
         }
     }
 

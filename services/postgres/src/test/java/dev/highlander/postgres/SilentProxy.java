@@ -17,6 +17,8 @@ import java.util.concurrent.TimeUnit;
 
 /** A way to a server on this machine that can fall silent: nothing passes any more, and nothing is closed. */
 public final class SilentProxy implements Closeable {
+    private static final String SYNC = "S\0\0\0\4";
+
     private final int server;
     private final ServerSocket door = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final List<Closeable> open = new CopyOnWriteArrayList<>();
@@ -26,6 +28,7 @@ public final class SilentProxy implements Closeable {
     private volatile boolean silent;
     private volatile int generation;
     private volatile String halve;
+    private volatile String last;
 
     public SilentProxy(int server) throws IOException {
         this.server = server;
@@ -38,6 +41,15 @@ public final class SilentProxy implements Closeable {
 
     public void fallSilent() {
         silent = true;
+    }
+
+    /** Falls silent after the request with that text. If a Sync ends the request, the Sync is lost too. */
+    void fallSilentAfter(String text) {
+        last = text;
+    }
+
+    boolean isSilent() {
+        return silent;
     }
 
     /** Lets all connections pass again. What they have sent meanwhile is lost. */
@@ -110,7 +122,13 @@ public final class SilentProxy implements Closeable {
         byte[] some = new byte[8192];
         for (int count = from.read(some); count >= 0; count = from.read(some)) {
             if (!silent && own == generation) {
-                to.write(some, 0, count);
+                String text = last;
+                String sent = new String(some, 0, count, StandardCharsets.ISO_8859_1);
+                boolean isLast = text != null && sent.contains(text);
+                if (isLast) {
+                    fallSilent();
+                }
+                to.write(some, 0, isLast && sent.endsWith(SYNC) ? count - SYNC.length() : count);
             }
         }
     }

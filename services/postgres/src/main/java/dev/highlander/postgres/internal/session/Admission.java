@@ -139,12 +139,14 @@ public final class Admission {
             batch.sendOnce(); // a pooler that has lost the settings might leave the locks to another client
             batch = new Batch(connection);
         }
-        mark.take(connection, batch); // first, because a holder that sees a node without the mark may stop its run
+        ForcedFlush.probe(batch); // a start needs this, so a refusal should show before a key is taken
+        mark.take(
+                connection,
+                batch); // the first lock, because a holder that sees a node without the mark may stop its run
         takeLeaseLock(batch, otherLease);
         listening(settings.channel()).forEach(batch::add);
         LedgerAdmission ledger = new LedgerAdmission(connection, settings, timeline);
         ledger.prepare(batch);
-        ForcedFlush.probe(batch); // a start needs this, so a refusal should show before a key is taken
         batch.sendOnce();
         Places known = Objects.requireNonNull(places);
         return new Admitted(backend, timeline, known, serverStart, ledger.admit(known.database(), migrations));

@@ -14,6 +14,7 @@ import java.util.List;
  * then drops it, and the commit still waits. A {@code do} block could do the same without {@code begin}, but a role may lack PL/pgSQL.
  */
 final class ForcedFlush {
+    private static final String BEGIN = PostgresPrimary.ROUTE + "begin";
     private static final String EMIT = "select pg_catalog.pg_logical_emit_message(true, 'highlander', '')";
 
     private ForcedFlush() {}
@@ -30,7 +31,7 @@ final class ForcedFlush {
 
     /**
      * Shows whether the server refuses one of the statements, and waits for nothing. This commits the earlier statements of {@code batch}.
-     * The session must end if the batch fails.
+     * The session must end if the batch fails. Other statements must follow, so that the Sync finds a transaction with a time limit.
      */
     static void probe(Batch batch) {
         statements("select true" + Sql.AT_ONCE, EMIT).forEach(batch::add);
@@ -43,7 +44,7 @@ final class ForcedFlush {
     /** Pgpool-II would also run the transaction on a replica, and wait for that. */
     private static List<String> statements(String query, String emit) {
         return List.of(
-                PostgresPrimary.ROUTE + "begin",
+                BEGIN,
                 PostgresPrimary.ROUTE + query,
                 PostgresPrimary.ROUTE + "savepoint highlander",
                 PostgresPrimary.ROUTE + emit,
@@ -51,22 +52,21 @@ final class ForcedFlush {
                 PostgresPrimary.ROUTE + "commit");
     }
 
+    /** Whether {@code sql} is a transaction of this class. */
+    static boolean isTransaction(String sql) {
+        return sql.startsWith(BEGIN);
+    }
+
     /**
-     * Like {@link PreparedStatement#executeQuery}, but also accepts a transaction of this class. After an error, the server skips the
-     * commit. So this method rolls back, because the session may go on with its other keys.
+     * Sends a transaction of this class as simple queries, and returns the rows of its query. Otherwise a Sync would follow the commit,
+     * and if that Sync were lost, no timeout would end the session. The server also executes each simple query after an error, so the
+     * transaction always ends.
+     *
+     * @param statement comes from {@link Query#driverOf}
      */
     static ResultSet execute(PreparedStatement statement) throws SQLException {
-        try {
-            if (!statement.execute()) { // "begin" has no rows
-                statement.getMoreResults();
-            }
-            return statement.getResultSet();
-        } catch (SQLException e) {
-            Problems.rethrowIfOfConnection(e);
-            if (Query.isInTransaction(statement.getConnection())) {
-                Query.run(statement.getConnection(), PostgresPrimary.ROUTE + "rollback");
-            }
-            throw e;
-        }
+        Query.executeSimply(statement);
+        statement.getMoreResults(); // "begin" has no rows
+        return statement.getResultSet();
     }
 }

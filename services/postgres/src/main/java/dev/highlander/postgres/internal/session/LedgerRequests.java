@@ -122,7 +122,8 @@ final class LedgerRequests {
     }
 
     Reply begin(List<LockId> locks) throws SQLException, RefusedException {
-        PreparedStatement statement = connection.prepare(
+        return withRights(() -> connection.tokens(
+                locks,
                 sql.begin(),
                 locks,
                 connection.texts(locks, lock -> notes.keyOf(lock).toString()),
@@ -130,8 +131,7 @@ final class LedgerRequests {
                 connection.text().write(settings.node().name()),
                 settings.node().run().toString(),
                 Math.toIntExact(settings.lease().length().toMillis()),
-                access.present().system());
-        return withRights(() -> connection.tokens(statement, locks));
+                access.present().system()));
     }
 
     /** Returns the locks whose terms have ended. */

@@ -194,15 +194,15 @@ final class LockRequests {
             }
         }
         if (request instanceof Request.IssueTokens first) {
-            return alone && spareToken > first.after()
-                    ? spareTokens(locks)
-                    : connection.tokens(connection.prepare(begin, locks), locks);
+            return alone && spareToken > first.after() ? spareTokens(locks) : connection.tokens(locks, begin, locks);
         }
         if (request instanceof Request.Back back) {
             return askBack(back);
         }
         if (request instanceof Request.Ask) {
-            return check(connection.prepare(Sql.ASK, channel));
+            try (ResultSet row = connection.query(Sql.ASK, channel)) {
+                return new Reply.Checked(row.next() && row.getBoolean(1));
+            }
         }
         if (request instanceof Request.AnnounceTerms run) {
             String rest = run.words(settings.lease());
@@ -245,12 +245,10 @@ final class LockRequests {
             return false;
         }
         tokenBeforeSpare = last;
-        PreparedStatement statement = connection.prepare(token);
-        try (ResultSet row = ForcedFlush.execute(statement)) {
+        try (ResultSet row = connection.query(token)) {
             row.next();
             spareToken = row.getLong(1);
         }
-        connection.refuseWarnings(statement);
         return true;
     }
 
@@ -368,11 +366,10 @@ final class LockRequests {
         if (beat.says() == Request.Says.QUIET) {
             beatRoom.giveUp();
         }
-        PreparedStatement statement = prepareCheck(beat);
         boolean good;
         boolean readOnly;
         boolean hasRoom;
-        try (ResultSet row = ForcedFlush.execute(statement)) {
+        try (ResultSet row = sendCheck(beat)) {
             good = row.next() && row.getBoolean(1);
             readOnly = row.getBoolean(2);
             seeTaken(row.getLong(3));
@@ -381,32 +378,22 @@ final class LockRequests {
                 ledger.obstacle(row).ifPresent(this::hinder);
             }
         }
-        connection.refuseWarnings(statement);
         if (readOnly) {
             throw new RefusedException(Problems.readOnly());
         }
         return new Reply.Checked(good, hasRoom && beatRoom.reserve());
     }
 
-    private PreparedStatement prepareCheck(Request.Beat beat) throws SQLException {
+    private ResultSet sendCheck(Request.Beat beat) throws SQLException, RefusedException {
         List<Object> parameters = new ArrayList<>(List.of(beat.digest()));
         if (ledger != null) {
             parameters.add(ledger.schema());
         }
         parameters.addAll(List.of(database, nodesLock));
         if (beat.says() == Request.Says.NOTHING) {
-            return connection.prepare(check, parameters.toArray());
+            return connection.query(check, parameters.toArray());
         }
         parameters.addAll(List.of(channel, beat.says().payload));
-        return connection.prepare(announcedCheck, parameters.toArray());
-    }
-
-    private Reply check(PreparedStatement statement) throws SQLException, RefusedException {
-        boolean good;
-        try (ResultSet row = statement.executeQuery()) {
-            good = row.next() && row.getBoolean(1);
-        }
-        connection.refuseWarnings(statement);
-        return new Reply.Checked(good);
+        return connection.query(announcedCheck, parameters.toArray());
     }
 }

@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 import org.postgresql.core.BaseStatement;
 import org.postgresql.core.QueryExecutor;
-import org.postgresql.core.TransactionState;
 import org.postgresql.jdbc.PgConnection;
 import org.postgresql.jdbc.PreferQueryMode;
 import org.postgresql.util.PGobject;
@@ -65,13 +64,8 @@ public final class Query {
         }
     }
 
-    /** Whether the server's latest reply says that a transaction is open or has failed. */
-    static boolean isInTransaction(Connection connection) throws SQLException {
-        return driverOf(connection).getTransactionState() != TransactionState.IDLE;
-    }
-
     /** Some wrappers unwrap only to an interface. */
-    private static PgConnection driverOf(Connection connection) throws SQLException {
+    static PgConnection driverOf(Connection connection) throws SQLException {
         return connection.unwrap(PGConnection.class) instanceof PgConnection own
                 ? own
                 : connection.unwrap(PgConnection.class);
@@ -175,10 +169,18 @@ public final class Query {
     public static @Nullable String terminating(Connection connection, String sql, Object... parameters)
             throws SQLException {
         try (PreparedStatement statement = set(driverOf(connection).prepareStatement(sql), parameters)) {
-            statement.unwrap(BaseStatement.class).executeWithFlags(QueryExecutor.QUERY_EXECUTE_AS_SIMPLE);
+            executeSimply(statement);
             ResultSet row = statement.getResultSet();
             return row.next() ? row.getString(1) : null;
         }
+    }
+
+    /**
+     * Sends each part of {@code statement} as a simple query, with its parameters in the text. Old drivers put no parentheses around a
+     * negative number.
+     */
+    static void executeSimply(PreparedStatement statement) throws SQLException {
+        statement.unwrap(BaseStatement.class).executeWithFlags(QueryExecutor.QUERY_EXECUTE_AS_SIMPLE);
     }
 
     /** Executes a statement that has no rows, and returns how many it has changed. */

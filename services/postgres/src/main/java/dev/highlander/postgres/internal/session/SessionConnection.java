@@ -106,15 +106,22 @@ public final class SessionConnection {
     }
 
     /** Reads rows of two columns: a 1-based index into {@code locks}, and the token of that lock's term. */
-    Reply tokens(PreparedStatement statement, List<LockId> locks) throws SQLException, RefusedException {
+    Reply tokens(List<LockId> locks, String sql, Object... parameters) throws SQLException, RefusedException {
         Map<LockId, Long> tokens = new HashMap<>();
-        try (ResultSet rows = ForcedFlush.execute(statement)) {
+        try (ResultSet rows = query(sql, parameters)) {
             while (rows.next()) {
                 tokens.put(locks.get(rows.getInt(1) - 1), rows.getLong(2));
             }
         }
-        refuseWarnings(statement);
         return new Reply.Began(tokens);
+    }
+
+    /** Executes a query or a {@link ForcedFlush}, and refuses its warnings. */
+    ResultSet query(String sql, Object... parameters) throws SQLException, RefusedException {
+        PreparedStatement statement = prepare(sql, parameters);
+        ResultSet rows = ForcedFlush.isTransaction(sql) ? ForcedFlush.execute(statement) : statement.executeQuery();
+        refuseWarnings(statement);
+        return rows;
     }
 
     /** Returns the locks whose row has true in its second column. The first column is a 1-based index into {@code locks}. */
@@ -259,7 +266,8 @@ public final class SessionConnection {
     PreparedStatement prepare(String sql, Object... parameters) throws SQLException {
         PreparedStatement statement = statements.get(sql);
         if (statement == null) {
-            statement = connection.prepareStatement(sql);
+            statement =
+                    (ForcedFlush.isTransaction(sql) ? Query.driverOf(connection) : connection).prepareStatement(sql);
             statements.put(sql, statement);
         }
         return Query.set(statement, parameters);

@@ -163,7 +163,7 @@ public final class Sql {
     /** The columns that show whether there is room for announced checks: the nodes of the namespace, and the queue. */
     private static final String ROOM =
             ", count(*) filter (where l.locktype = 'advisory' and l.database = ?::bigint::oid"
-                    + " and l.mode = 'ShareLock' and l.classid = ?::int::oid and l.objsubid = 2) as nodes,"
+                    + " and l.mode = 'ShareLock' and l.classid = (?)::int::oid and l.objsubid = 2) as nodes,"
                     + " pg_notification_queue_usage() as queue";
 
     /**
@@ -187,7 +187,7 @@ public final class Sql {
 
     /**
      * No idle timeout runs while the server has received only a part of a request. From Postgres 17 on, the timeout for
-     * transactions ends such a session. A failed {@link ForcedFlush} is idle in its transaction until the rollback arrives. The
+     * transactions ends such a session. Between its statements, a {@link ForcedFlush} is idle in its transaction. The
      * names are qualified, because this may run before the search path is set.
      */
     static final String LIMIT_SILENCE = "select pg_catalog.set_config(name, ?, false) from pg_catalog.pg_settings"
