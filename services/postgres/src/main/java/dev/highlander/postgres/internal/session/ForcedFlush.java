@@ -59,13 +59,23 @@ final class ForcedFlush {
 
     /**
      * Sends a transaction of this class as simple queries, and returns the rows of its query. Otherwise a Sync would follow the commit,
-     * and if that Sync were lost, no timeout would end the session. The server also executes each simple query after an error, so the
-     * transaction always ends.
+     * and if that Sync were lost, no timeout would end the session.
+     *
+     * <p>With an old driver, the server skips the commit after an error. So this method rolls back, because the session may go on with its
+     * other keys.
      *
      * @param statement comes from {@link Query#driverOf}
      */
     static ResultSet execute(PreparedStatement statement) throws SQLException {
-        Query.executeSimply(statement);
+        try {
+            Query.executeSimply(statement);
+        } catch (SQLException e) {
+            Problems.rethrowIfOfConnection(e);
+            if (Query.isInTransaction(statement.getConnection())) {
+                Query.run(statement.getConnection(), PostgresPrimary.ROUTE + "rollback");
+            }
+            throw e;
+        }
         statement.getMoreResults(); // "begin" has no rows
         return statement.getResultSet();
     }

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 import org.postgresql.core.BaseStatement;
 import org.postgresql.core.QueryExecutor;
+import org.postgresql.core.TransactionState;
 import org.postgresql.jdbc.PgConnection;
 import org.postgresql.jdbc.PreferQueryMode;
 import org.postgresql.util.PGobject;
@@ -62,6 +63,11 @@ public final class Query {
         if (driver.getPrepareThreshold() < 0) {
             driver.setPrepareThreshold(1);
         }
+    }
+
+    /** Whether the server's latest reply says that a transaction is open or has failed. */
+    static boolean isInTransaction(Connection connection) throws SQLException {
+        return driverOf(connection).getTransactionState() != TransactionState.IDLE;
     }
 
     /** Some wrappers unwrap only to an interface. */
@@ -175,10 +181,7 @@ public final class Query {
         }
     }
 
-    /**
-     * Sends each part of {@code statement} as a simple query, with its parameters in the text. Old drivers put no parentheses around a
-     * negative number.
-     */
+    /** Sends each part of {@code statement} as a simple query. Drivers before 42.7.7 use the extended protocol all the same. */
     static void executeSimply(PreparedStatement statement) throws SQLException {
         statement.unwrap(BaseStatement.class).executeWithFlags(QueryExecutor.QUERY_EXECUTE_AS_SIMPLE);
     }

@@ -163,7 +163,7 @@ public final class Sql {
     /** The columns that show whether there is room for announced checks: the nodes of the namespace, and the queue. */
     private static final String ROOM =
             ", count(*) filter (where l.locktype = 'advisory' and l.database = ?::bigint::oid"
-                    + " and l.mode = 'ShareLock' and l.classid = (?)::int::oid and l.objsubid = 2) as nodes,"
+                    + " and l.mode = 'ShareLock' and l.classid = ?::int::oid and l.objsubid = 2) as nodes,"
                     + " pg_notification_queue_usage() as queue";
 
     /**
