@@ -97,6 +97,23 @@ final class ForcedFlushTest {
         }
     }
 
+    /** The name is a parameter of each heartbeat, and the driver writes it into the text of a simple query. */
+    @Test
+    @SuppressWarnings("try") // the standby only has to run
+    void a_backslash_in_the_schema_of_the_ledger_causes_no_warning() throws Exception {
+        try (PostgresServer server = PostgresServer.start(18);
+                PostgresServer standby =
+                        PostgresServer.builder().standbyOf(server).start();
+                Nodes nodes = new Nodes(server)) {
+            server.setting("synchronous_standby_names", "*");
+            nodes.execute("create schema \"a\\b\"; alter database postgres set standard_conforming_strings = off");
+
+            nodes.start(nodes.open(nodes.builder("a").ledger("a\\b").synchronousHeartbeats()), KEY);
+
+            assertThat(nodes.awaitStart().term().key()).isEqualTo(KEY);
+        }
+    }
+
     @Test
     void a_token_that_fails_leaves_the_session_with_its_other_keys() throws Exception {
         try (PostgresServer server = PostgresServer.start(18);

@@ -140,9 +140,8 @@ public final class Admission {
             batch = new Batch(connection);
         }
         ForcedFlush.probe(batch); // a start needs this, so a refusal should show before a key is taken
-        mark.take(
-                connection,
-                batch); // the first lock, because a holder that sees a node without the mark may stop its run
+        // The mark is the first lock, because a holder that sees a node without it may stop its run.
+        mark.take(connection, batch);
         takeLeaseLock(batch, otherLease);
         listening(settings.channel()).forEach(batch::add);
         LedgerAdmission ledger = new LedgerAdmission(connection, settings, timeline);
@@ -252,6 +251,8 @@ public final class Admission {
         // The statements are always the same, and each takes longer to plan than to execute.
         useful.put("plan_cache_mode", "force_generic_plan");
         useful.put("jit", "off");
+        // Otherwise a backslash in a parameter of a simple query causes a warning, which ends the session.
+        useful.put("standard_conforming_strings", "on");
         // At a stricter level, a table that ALTER TABLE has just rewritten looks empty, so its reservations would be
         // missed.
         useful.put("default_transaction_isolation", "read committed");

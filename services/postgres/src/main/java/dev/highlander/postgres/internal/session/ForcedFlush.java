@@ -31,7 +31,7 @@ final class ForcedFlush {
 
     /**
      * Shows whether the server refuses one of the statements, and waits for nothing. This commits the earlier statements of {@code batch}.
-     * The session must end if the batch fails. Other statements must follow, so that the Sync finds a transaction with a time limit.
+     * The session must end if the batch fails. Other statements must follow, because no timeout runs between a commit and its Sync.
      */
     static void probe(Batch batch) {
         statements("select true" + Sql.AT_ONCE, EMIT).forEach(batch::add);
@@ -61,10 +61,8 @@ final class ForcedFlush {
      * Sends a transaction of this class as simple queries, and returns the rows of its query. Otherwise a Sync would follow the commit,
      * and if that Sync were lost, no timeout would end the session.
      *
-     * <p>With an old driver, the server skips the commit after an error. So this method rolls back, because the session may go on with its
-     * other keys.
-     *
-     * @param statement comes from {@link Query#driverOf}
+     * <p>After an error, the commit may succeed without waiting, so there are no rows. With a driver that can't send simple queries, the
+     * server skips the commit instead. This method then rolls back, because the session may go on with its other keys.
      */
     static ResultSet execute(PreparedStatement statement) throws SQLException {
         try {

@@ -8,13 +8,13 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
-import org.postgresql.core.BaseStatement;
 import org.postgresql.core.QueryExecutor;
 import org.postgresql.core.TransactionState;
 import org.postgresql.jdbc.PgConnection;
@@ -33,6 +33,9 @@ public final class Query {
     private static final String THEN = ";" + PostgresPrimary.ROUTE;
 
     private static final String LIMIT = PostgresPrimary.ROUTE + "select pg_catalog.set_config('lock_timeout', '";
+
+    private static final boolean CAN_CHANGE_MODE = Arrays.stream(QueryExecutor.class.getMethods())
+            .anyMatch(method -> method.getName().equals("setPreferQueryMode"));
 
     /** The servers that may answer a query. */
     public enum Source {
@@ -71,7 +74,7 @@ public final class Query {
     }
 
     /** Some wrappers unwrap only to an interface. */
-    static PgConnection driverOf(Connection connection) throws SQLException {
+    private static PgConnection driverOf(Connection connection) throws SQLException {
         return connection.unwrap(PGConnection.class) instanceof PgConnection own
                 ? own
                 : connection.unwrap(PgConnection.class);
@@ -181,9 +184,20 @@ public final class Query {
         }
     }
 
-    /** Sends each part of {@code statement} as a simple query. Drivers before 42.7.7 use the extended protocol all the same. */
+    /** Sends each part of {@code statement} as a simple query, with the parameters in its text. That needs pgjdbc 42.7.2. */
     static void executeSimply(PreparedStatement statement) throws SQLException {
-        statement.unwrap(BaseStatement.class).executeWithFlags(QueryExecutor.QUERY_EXECUTE_AS_SIMPLE);
+        if (!CAN_CHANGE_MODE) {
+            statement.execute();
+            return;
+        }
+        QueryExecutor driver = driverOf(statement.getConnection()).getQueryExecutor();
+        PreferQueryMode before = driver.getPreferQueryMode();
+        driver.setPreferQueryMode(PreferQueryMode.SIMPLE);
+        try {
+            statement.execute();
+        } finally {
+            driver.setPreferQueryMode(before);
+        }
     }
 
     /** Executes a statement that has no rows, and returns how many it has changed. */

@@ -266,8 +266,7 @@ public final class SessionConnection {
     PreparedStatement prepare(String sql, Object... parameters) throws SQLException {
         PreparedStatement statement = statements.get(sql);
         if (statement == null) {
-            statement =
-                    (ForcedFlush.isTransaction(sql) ? Query.driverOf(connection) : connection).prepareStatement(sql);
+            statement = connection.prepareStatement(sql);
             statements.put(sql, statement);
         }
         return Query.set(statement, parameters);

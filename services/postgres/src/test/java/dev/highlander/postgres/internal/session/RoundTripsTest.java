@@ -10,17 +10,13 @@ import dev.highlander.lock.Node;
 import dev.highlander.postgres.Nodes;
 import dev.highlander.postgres.PostgresLocks;
 import dev.highlander.postgres.internal.protocol.LockId;
-import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
-import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.Collections;
@@ -34,7 +30,6 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.postgresql.PGConnection;
 
 /** How often a handover waits for the server. Each statement takes the time of the way there and back. */
 @Execution(ExecutionMode.CONCURRENT)
@@ -45,15 +40,12 @@ final class RoundTripsTest {
     private static final Lease LEASE = Lease.of(Duration.ofMinutes(20));
     /** No key waits for them. */
     private static final Set<String> BESIDES = Set.of(Sql.ANSWER, Sql.HOLDER, Sql.ASK);
-    /** The forced flushes of the connect, of the warm-up, and of the token that is made in advance. */
-    private static final int BEFORE_HANDOVER = 3;
 
     private final Nodes nodes = new Nodes();
     /** In a shared database, another test may create a table of records, and the next read of a reservation is then repeated. */
     private final String database = nodes.server.newDatabase();
 
     private final List<String> executed = new CopyOnWriteArrayList<>();
-    private volatile int backend;
 
     private enum Variant {
         PLAIN,
@@ -77,12 +69,11 @@ final class RoundTripsTest {
         try (Connection earlier = nodes.server.connect(database);
                 Statement statement = earlier.createStatement()) {
             statement.execute("select pg_advisory_lock(" + number + ")");
-            statement.execute("alter database " + database + " set log_statement = 'all'");
             PostgresLocks locks = nodes.open(builder(variant));
             Nodes.awaitReady(locks);
             singleton = nodes.start(locks, KEY);
             if (variant != Variant.LEDGER) {
-                await("a token made in advance").atMost(Nodes.TIMEOUT).until(() -> flushes() == BEFORE_HANDOVER);
+                await("a token made in advance").atMost(Nodes.TIMEOUT).until(() -> executed.contains("token"));
             } else {
                 await("both readings of the notes that follow a node's first claim")
                         .atMost(Nodes.TIMEOUT)
@@ -108,15 +99,6 @@ final class RoundTripsTest {
                         variant == Variant.LEDGER
                                 ? List.of("try", "begin", "run", "reservation", "clean")
                                 : List.of("try", "run", "reservation", "clean"));
-        assertThat(flushes()).isEqualTo(variant == Variant.LEDGER ? 1 : BEFORE_HANDOVER);
-    }
-
-    /** A forced flush goes to the driver itself, so only the server's log shows it. */
-    private long flushes() throws IOException {
-        String process = "[" + backend + "]";
-        return Files.readAllLines(nodes.server.logFile(), StandardCharsets.ISO_8859_1).stream()
-                .filter(line -> line.contains(process) && line.contains("rollback to savepoint"))
-                .count();
     }
 
     private PostgresLocks.Builder builder(Variant variant) {
@@ -132,10 +114,7 @@ final class RoundTripsTest {
         };
     }
 
-    private Connection recorded(Connection connection) throws SQLException {
-        if (backend == 0) {
-            backend = connection.unwrap(PGConnection.class).getBackendPID();
-        }
+    private Connection recorded(Connection connection) {
         return (Connection) Proxy.newProxyInstance(
                 RoundTripsTest.class.getClassLoader(), new Class<?>[] {Connection.class}, (self, method, arguments) -> {
                     Object made = call(connection, method, arguments);
@@ -187,6 +166,9 @@ final class RoundTripsTest {
         }
         if (sql.contains("'highlander_jobs'")) {
             return "reservation";
+        }
+        if (sql.equals(Sql.token(Timeline.OF_LOG))) {
+            return "token";
         }
         return sql.contains("with held as materialized") ? "begin" : sql;
     }
