@@ -19,6 +19,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.highlander.drills.NodeArguments.Mode;
 import dev.highlander.drills.fault.Fault;
 import dev.highlander.drills.judge.BoundsKept;
+import dev.highlander.drills.judge.Judge;
 import dev.highlander.drills.judge.Report;
 import dev.highlander.drills.judge.Verdict;
 import dev.highlander.drills.site.Servers;
@@ -77,13 +78,10 @@ class DrillIT {
                 .isEmpty();
     }
 
-    /**
-     * One that does not make sure goes on after a freeze until the watchdog has had its turn: for one line, and for more on
-     * a machine that is too busy to let the watchdog run.
-     */
+    /** A task that does not check its term goes on after a thaw until it is interrupted. That may take longer than one line. */
     @Test
     @Tag("drills")
-    void no_fault_makes_two_run() throws InterruptedException {
+    void a_task_meets_its_successor_only_for_a_moment_after_a_thaw() throws InterruptedException {
         faultsOn("a task", Mode.TASK);
     }
 
@@ -92,7 +90,7 @@ class DrillIT {
 
         Verdict verdict = run("Faults on " + what, DrillNode.class, mode, faults);
 
-        Drills.assertNeverTwo(verdict, faults);
+        Drills.assertNeverTwo(mode == Mode.TASK ? withoutThaws(verdict) : verdict, faults);
         BoundsKept kept = BoundsKept.of(verdict, PostgresLocks.guarantee(DatabaseUrl.parse(URL), LEASE));
         System.out.println(kept);
         assertThat(kept.checked()).contains(Mishap.CRASH, Mishap.HANG, Mishap.PARTITION);
@@ -100,6 +98,21 @@ class DrillIT {
             assertThat(kept.broken(longestPoll())).isEmpty();
         }
         return verdict;
+    }
+
+    /** Checks that each overlap is a short one after a thaw, and leaves it out with its lines. */
+    private static Verdict withoutThaws(Verdict verdict) {
+        assertThat(verdict.overlapsAfter(FREEZE_NODE))
+                .as("only a freeze leads to an overlap")
+                .hasSameSizeAs(verdict.overlaps())
+                .allMatch(nanos -> nanos < Judge.STRAY);
+        var stale = verdict.stale().stream()
+                .filter(line -> verdict.overlaps().stream()
+                        .noneMatch(overlap ->
+                                overlap.from() <= line.at() && line.at() <= overlap.from() + overlap.nanos()))
+                .toList();
+        return new Verdict(
+                verdict.bodies(), List.of(), verdict.strays(), stale, verdict.outOfOrder(), verdict.takeovers());
     }
 
     /** The server that granted is gone for good, and in half of the promotions with all of the last term. */
