@@ -19,7 +19,7 @@
     <micronaut.version>4.10.8</micronaut.version>
     <micronaut.runtime>netty</micronaut.runtime>
     <exec.mainClass>com.example.Application</exec.mainClass>
-    <highlander.version>0.14.0-SNAPSHOT</highlander.version>
+    <highlander.version>0.15.0-SNAPSHOT</highlander.version>
   </properties>
 
   <dependencies>

@@ -15,7 +15,7 @@
   <version>1.0-SNAPSHOT</version>
 
   <properties>
-    <highlander.version>0.14.0-SNAPSHOT</highlander.version>
+    <highlander.version>0.15.0-SNAPSHOT</highlander.version>
   </properties>
 
   <dependencies>
