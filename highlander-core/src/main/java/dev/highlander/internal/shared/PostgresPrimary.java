@@ -6,8 +6,9 @@ package dev.highlander.internal.shared;
  */
 public final class PostgresPrimary {
     /**
-     * Makes Pgpool-II send a statement to the primary. By default it balances reads, and routes each statement of a round trip alone. Not
-     * even a blank may come before this comment.
+     * Keeps Pgpool-II from sending a query to a replica. By default it balances reads, and routes each statement of a round trip alone.
+     * Versions before 4.3 know this comment. Later ones keep a query with any leading comment on the primary, unless they have {@code
+     * allow_sql_comments=on}. Not even a blank may come before it.
      */
     public static final String ROUTE = "/*NO LOAD BALANCE*/ ";
 

@@ -20,14 +20,30 @@ public sealed interface SessionQuestion {
 
     /** A session on Postgres in which the question is asked. */
     interface Asker<E extends Exception> {
+        String UNDEFINED_OBJECT = "42704";
+
         /** The driver's number for this session. A pooler invents such numbers, and then none is used. */
         int pid() throws E;
 
         /** Executes a query with one value, alone and if possible as a simple query. */
         String valueOf(String query) throws E;
 
-        default boolean sendsSimpleQueries() throws E {
-            return true;
+        boolean sendsSimpleQueries() throws E;
+
+        /** Whether {@code failure} has the SQLSTATE {@code state}. */
+        boolean hasState(Exception failure, String state);
+
+        /** Pgpool-II answers this query itself. Postgres fails on it, and with it an open transaction. */
+        default boolean isBehindPgpool() throws E {
+            try {
+                valueOf("show pool_version");
+                return true;
+            } catch (Exception e) {
+                if (hasState(e, UNDEFINED_OBJECT)) {
+                    return false;
+                }
+                throw e;
+            }
         }
     }
 
@@ -52,7 +68,10 @@ public sealed interface SessionQuestion {
             this(pid, call, false);
         }
 
-        /** A recent change of state counts as work, because a batch waits for its client between its statements. */
+        /**
+         * A recent change of state counts as work, because a batch waits for its client between its statements. Behind Pgpool-II, a missing
+         * number proves nothing, because Pgpool may have told the client that of its session on a replica.
+         */
         @Override
         public <E extends Exception> Answer askPostgres(Asker<E> asker) throws E {
             int askerPid = asker.pid();
@@ -63,14 +82,16 @@ public sealed interface SessionQuestion {
                     + (hasServerChanged ? onNewServer : "")
                     + " when state not like 'idle%' and wait_event_type is distinct from 'Client' then 'WORKS'"
                     + " when state_change > clock_timestamp() - interval '2 s' then 'WORKS'";
-            return Answer.valueOf(asker.valueOf(judgement(pid, askerPid, cases)));
+            Answer answer = Answer.valueOf(asker.valueOf(judgement(pid, askerPid, cases)));
+            return answer == Answer.GONE && asker.isBehindPgpool() ? Answer.UNKNOWN : answer;
         }
     }
 
     /**
      * Ends the session of a connection that nobody can use any more. The session is over once a later answer is {@link Answer#GONE}.
      *
-     * @param borrow when the work got the connection. The caller must know that the server is the same since then
+     * @param borrow when the work got the connection. The caller must know that the server is the same since then. A pool can still have
+     *     kept the connection from a former server, so a session that has been busy since before this moment is a stranger's
      * @param abort a statement that began after this moment may be a stranger's, because Pgpool-II gives its sessions to other clients
      * @param needsSimpleQuery whether to leave the session alone rather than risk a failover of Pgpool-II
      */
@@ -88,12 +109,14 @@ public sealed interface SessionQuestion {
             long now = Long.parseLong(asker.valueOf("select case when " + distrustsNumber(pid, askerPid)
                     + " then 0 else " + micros("clock_timestamp()") + " end"));
             long abortAge = TimeUnit.MICROSECONDS.convert(abort.age());
+            long borrowAge = TimeUnit.MICROSECONDS.convert(borrow.age().plus(State.TOLERANCE));
             if (now == 0 || (needsSimpleQuery && !asker.sendsSimpleQueries())) {
                 return Answer.UNKNOWN;
             }
             String strangers =
                     " when " + micros("backend_start") + " > " + (now - callAge) + " or state = 'disabled' or "
-                            + micros("query_start") + " > " + (now - abortAge) + " then 'UNKNOWN'";
+                            + micros("query_start") + " > " + (now - abortAge) + " or state <> 'idle' and "
+                            + micros("least(xact_start, query_start)") + " < " + (now - borrowAge) + " then 'UNKNOWN'";
             return Answer.valueOf(
                     asker.valueOf("select case when answer <> 'SILENT' then answer when pg_terminate_backend(" + pid
                             + ") then 'SILENT' else 'GONE' end from (" + judgement(pid, askerPid, strangers)

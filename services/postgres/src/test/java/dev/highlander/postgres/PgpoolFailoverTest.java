@@ -32,6 +32,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** With its defaults, Pgpool-II detaches the primary for all its clients if a session is ended in a way that it does not recognize. */
 @Tag("drills")
@@ -78,6 +79,16 @@ final class PgpoolFailoverTest {
             SessionQuestionTest.awaitEnd(locks, BackendPid.of(work));
 
             assertNoFailover();
+        }
+    }
+
+    /** With a replica, Pgpool tells some clients the number of their session there, which the primary does not know. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_missing_number_does_not_prove_that_a_session_is_gone(boolean inTables) throws Exception {
+        try (Locks locks = SessionQuestionTest.connect(pgpool.url(database), inTables)) {
+            assertThat(SessionQuestionTest.ask(locks, new SessionQuestion.State(Integer.MAX_VALUE, Moment.now())))
+                    .isEqualTo(Answer.UNKNOWN);
         }
     }
 

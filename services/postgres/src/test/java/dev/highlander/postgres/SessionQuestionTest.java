@@ -23,7 +23,6 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -61,13 +60,51 @@ final class SessionQuestionTest {
                     .isEqualTo(Answer.UNKNOWN);
             awaitAnswer(locks, new SessionQuestion.State(pid, Moment.now()), Answer.SILENT);
 
+            Moment borrow = Moment.now();
             FutureTask<?> statement =
                     new FutureTask<>(() -> work.createStatement().execute("select pg_sleep(600)"));
             new Thread(statement).start();
             awaitAnswer(locks, new SessionQuestion.State(pid, Moment.now()), Answer.WORKS);
 
-            awaitEnd(locks, pid);
+            awaitAnswer(locks, new SessionQuestion.End(pid, Moment.now(), borrow, Moment.now(), true), Answer.GONE);
             assertThat(statement).failsWithin(Nodes.TIMEOUT);
+        }
+    }
+
+    /** After a switchover, a pool can keep a connection to the old server, whose number is a stranger's on the new one. */
+    @ParameterizedTest
+    @ValueSource(strings = {"select pg_sleep(600)", "begin", "begin; select pg_sleep(3); select pg_sleep(600)"})
+    void a_session_survives_if_it_has_been_busy_since_before_the_borrow(String sql) throws Exception {
+        PostgresServer server = PostgresServer.shared(18);
+        try (Connection stranger = server.connect("postgres");
+                Connection node = server.connect("postgres")) {
+            int pid = BackendPid.of(stranger);
+            new Thread(new FutureTask<>(() -> stranger.createStatement().execute(sql))).start();
+            String isOld = "select 1 from pg_stat_activity where xact_start < clock_timestamp() - interval '2 s'"
+                    + " and query not like '%(3)' and pid = " + pid;
+            await().atMost(Nodes.TIMEOUT).until(() -> Query.one(node, isOld) != null);
+
+            assertThat(end(pid).askPostgres(new SessionAsker(node))).isEqualTo(Answer.UNKNOWN);
+
+            assertThat(Query.one(node, "select pg_terminate_backend(" + pid + ")"))
+                    .isEqualTo("t");
+        }
+    }
+
+    /** Only in the extended protocol does the server show a parameter by its number, and a query among its cursors. */
+    @Test
+    void both_lock_services_send_a_simple_query_and_then_restore_the_mode() throws Exception {
+        String query = "select query from pg_stat_activity where pid = pg_backend_pid() and ? = 'x'";
+        try (Connection node = PostgresServer.shared(18).connect("postgres")) {
+            assertThat(Query.canSendSimply(node)).isTrue();
+            assertThat(Query.terminating(node, query, "x")).doesNotContain("$1");
+
+            SessionAsker asker = new SessionAsker(node);
+            assertThat(asker.sendsSimpleQueries()).isTrue();
+            assertThat(asker.valueOf("select count(*) from pg_cursors")).isEqualTo("0");
+
+            assertThat(Query.one(node, query, "x")).contains("$1");
+            assertThat(Query.one(node, "select count(*) from pg_cursors")).isEqualTo("1");
         }
     }
 
@@ -82,6 +119,16 @@ final class SessionQuestionTest {
                 @Override
                 public int pid() {
                     return BackendPid.of(node);
+                }
+
+                @Override
+                public boolean sendsSimpleQueries() {
+                    return true;
+                }
+
+                @Override
+                public boolean hasState(Exception failure, String state) {
+                    return false;
                 }
 
                 @Override
@@ -103,7 +150,7 @@ final class SessionQuestionTest {
         PostgresServer server = PostgresServer.shared(18);
         try (Connection work = server.connect("postgres");
                 Connection node = server.connect("postgres")) {
-            SessionAsker asker = new SessionAsker(hidingStatements(node));
+            SessionAsker asker = new SessionAsker(ofUnknownDriver(node));
             int pid = BackendPid.of(work);
 
             await().atMost(Nodes.TIMEOUT)
@@ -116,16 +163,14 @@ final class SessionQuestionTest {
         }
     }
 
-    private static Connection hidingStatements(Connection connection) {
-        return proxy(Connection.class, (self, method, arguments) -> {
-            Object result = method.invoke(connection, arguments);
-            return result instanceof Statement
-                    ? proxy(
-                            Statement.class,
-                            (statement, its, own) ->
-                                    its.getName().equals("isWrapperFor") ? false : its.invoke(result, own))
-                    : result;
-        });
+    /** The connection names its session, but has none of the members by which its mode is switched. */
+    private static Connection ofUnknownDriver(Connection connection) {
+        InvocationHandler plain = (self, method, arguments) -> method.invoke(connection, arguments);
+        return proxy(
+                Connection.class,
+                (self, method, arguments) -> method.getName().equals("unwrap")
+                        ? proxy(PGConnection.class, plain)
+                        : plain.invoke(self, method, arguments));
     }
 
     private static <T> T proxy(Class<T> type, InvocationHandler handler) {
@@ -176,6 +221,17 @@ final class SessionQuestionTest {
                 "select coalesce(max(extract(epoch from clock_timestamp() - query_start) * 1000), 0)::bigint"
                         + " from pg_stat_activity where state = 'active' and pid = " + pid);
         return Moment.ago(Duration.ofMillis(Long.parseLong(millis)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void without_pgpool_a_missing_number_proves_that_the_session_is_gone(boolean inTables) throws Exception {
+        PostgresServer server = PostgresServer.shared(18);
+        try (Locks locks = connect(server.url(server.newDatabase()), inTables)) {
+            SessionQuestion missing = new SessionQuestion.State(Integer.MAX_VALUE, Moment.now());
+
+            assertThat(List.of(ask(locks, missing), ask(locks, missing))).containsOnly(Answer.GONE);
+        }
     }
 
     @Test

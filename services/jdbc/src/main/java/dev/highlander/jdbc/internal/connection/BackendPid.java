@@ -3,9 +3,12 @@ package dev.highlander.jdbc.internal.connection;
 import dev.highlander.internal.shared.SessionQuestion;
 import java.sql.Connection;
 import java.sql.SQLException;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the number that the Postgres driver got for its session at the log-in. This module does not depend on that driver. */
 public final class BackendPid {
+    private static final String DRIVER = "org.postgresql.PGConnection";
+
     private BackendPid() {}
 
     /** Whether {@code url} may lead to a standby, whose numbers are not those of the primary. */
@@ -15,13 +18,23 @@ public final class BackendPid {
 
     /** Returns {@link SessionQuestion#NO_PID} unless {@code connection} is open and leads to that driver. */
     public static int of(Connection connection) {
+        Object driver = driverOf(connection);
         try {
-            Class<?> type = Class.forName("org.postgresql.PGConnection");
-            return connection.isWrapperFor(type)
-                    ? (int) type.getMethod("getBackendPID").invoke(connection.unwrap(type))
-                    : SessionQuestion.NO_PID;
-        } catch (ReflectiveOperationException | SQLException | RuntimeException | AbstractMethodError e) {
+            return driver == null
+                    ? SessionQuestion.NO_PID
+                    : (int) Class.forName(DRIVER).getMethod("getBackendPID").invoke(driver);
+        } catch (ReflectiveOperationException | RuntimeException e) {
             return SessionQuestion.NO_PID;
+        }
+    }
+
+    /** Returns the driver's own connection, or null under the same conditions. */
+    static @Nullable Object driverOf(Connection connection) {
+        try {
+            Class<?> type = Class.forName(DRIVER);
+            return connection.isWrapperFor(type) ? connection.unwrap(type) : null;
+        } catch (ClassNotFoundException | SQLException | RuntimeException | AbstractMethodError e) {
+            return null;
         }
     }
 }

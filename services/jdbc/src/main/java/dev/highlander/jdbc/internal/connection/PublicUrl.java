@@ -1,6 +1,6 @@
 package dev.highlander.jdbc.internal.connection;
 
-import dev.highlander.internal.shared.CloudSqlInstance;
+import dev.highlander.internal.shared.ConnectorInstance;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.MatchResult;
@@ -56,16 +56,16 @@ public final class PublicUrl {
      *     because a router may have taken the connection from another one
      */
     public static boolean isSame(String urlOfLocks, String url, @Nullable DataSource pool) {
-        if (pool == null || CloudSqlInstance.in(urlOfLocks).isEmpty()) {
+        if (pool == null || ConnectorInstance.in(urlOfLocks).isEmpty()) {
             return isSame(urlOfLocks, url);
         }
-        return isSame(urlOfLocks, CloudSqlInstance.addTo(url, PoolSettings.driverPropertiesOf(pool)));
+        return isSame(urlOfLocks, ConnectorInstance.addTo(url, PoolSettings.driverPropertiesOf(pool)));
     }
 
-    /** Whether two URLs name the same hosts and database. If both have a {@link CloudSqlInstance}, it counts instead of the hosts. */
+    /** Whether two URLs name the same hosts and database. If both have a {@link ConnectorInstance}, it counts instead of the hosts. */
     public static boolean isSame(String one, String other) {
-        Optional<String> instance = CloudSqlInstance.in(one);
-        Optional<String> otherInstance = CloudSqlInstance.in(other);
+        Optional<String> instance = ConnectorInstance.in(one);
+        Optional<String> otherInstance = ConnectorInstance.in(other);
         if (instance.isEmpty() || otherInstance.isEmpty()) {
             return withoutDefaultPort(one).equals(withoutDefaultPort(other));
         }

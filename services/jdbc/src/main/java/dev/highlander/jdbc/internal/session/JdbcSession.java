@@ -1,6 +1,6 @@
 package dev.highlander.jdbc.internal.session;
 
-import dev.highlander.internal.shared.CloudSqlInstance;
+import dev.highlander.internal.shared.ConnectorInstance;
 import dev.highlander.internal.shared.LockScope;
 import dev.highlander.internal.shared.ServerHistory;
 import dev.highlander.internal.thread.WrongThread;
@@ -215,7 +215,7 @@ public final class JdbcSession {
     }
 
     private void connectedTo(String url) {
-        jdbcUrl = Optional.of(CloudSqlInstance.addTo(url, connector.driverProperties()));
+        jdbcUrl = Optional.of(ConnectorInstance.addTo(url, connector.driverProperties()));
         lifelines.connected(url);
     }
 

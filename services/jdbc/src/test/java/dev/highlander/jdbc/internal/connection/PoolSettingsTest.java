@@ -7,6 +7,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import dev.highlander.embedded.Pool;
 import dev.highlander.jdbc.datasource.TermDataSource;
 import dev.highlander.jdbc.internal.connection.dbcp9.BasicDataSource;
+import java.util.List;
 import java.util.Map;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
@@ -45,15 +46,21 @@ final class PoolSettingsTest {
             google:5432/app?cloudSqlInstance=p:r:main        | google/app?cloudSqlInstance=%         | ''       | true
             google:5432/app                                  | google/app                            | p:r:copy | true
             """)
-    void instances_of_cloud_sql_count_instead_of_the_hosts_if_both_are_known(
+    void instances_of_cloud_sql_and_alloydb_count_instead_of_the_hosts_if_both_are_known(
             String ofLocks, String ofPool, String property, boolean isSame) {
-        try (HikariDataSource pool = new HikariDataSource()) {
-            if (!property.isEmpty()) {
-                pool.addDataSourceProperty("cloudSqlInstance", property);
-            }
+        for (String name : List.of("cloudSqlInstance", "alloydbInstanceName")) {
+            try (HikariDataSource pool = new HikariDataSource()) {
+                if (!property.isEmpty()) {
+                    pool.addDataSourceProperty(name, property);
+                }
 
-            assertThat(PublicUrl.isSame("jdbc:postgresql://" + ofLocks, "jdbc:postgresql://" + ofPool, pool))
-                    .isEqualTo(isSame);
+                assertThat(PublicUrl.isSame(
+                                "jdbc:postgresql://" + ofLocks.replace("cloudSqlInstance", name),
+                                "jdbc:postgresql://" + ofPool.replace("cloudSqlInstance", name),
+                                pool))
+                        .as(name)
+                        .isEqualTo(isSame);
+            }
         }
     }
 

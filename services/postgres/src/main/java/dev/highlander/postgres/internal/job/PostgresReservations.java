@@ -211,6 +211,16 @@ public final class PostgresReservations implements ReservationShelf {
         }
 
         @Override
+        public boolean sendsSimpleQueries() throws SQLException {
+            return Query.canSendSimply(connection);
+        }
+
+        @Override
+        public boolean hasState(Exception failure, String state) {
+            return failure instanceof SQLException sql && state.equals(sql.getSQLState());
+        }
+
+        @Override
         public String valueOf(String query) throws SQLException {
             return Objects.requireNonNull(Query.terminating(connection, query));
         }

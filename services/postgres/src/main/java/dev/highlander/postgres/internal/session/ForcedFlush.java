@@ -41,7 +41,7 @@ final class ForcedFlush {
         return String.join(";", statements(query, emit));
     }
 
-    /** Pgpool-II would also run the transaction on a replica, and wait for that. */
+    /** Pgpool-II keeps the two queries on the primary. From 4.3 on, it sends the commands of the transaction to a replica too. */
     private static List<String> statements(String query, String emit) {
         return List.of(
                 BEGIN,

@@ -3,7 +3,7 @@ package dev.highlander.postgres.internal.session;
 import dev.highlander.internal.lifeline.Announcement;
 import dev.highlander.internal.lifeline.AnnouncementFormat;
 import dev.highlander.internal.lifeline.ProcessInstanceId;
-import dev.highlander.internal.shared.CloudSqlInstance;
+import dev.highlander.internal.shared.ConnectorInstance;
 import dev.highlander.internal.shared.ServerHistory;
 import dev.highlander.internal.thread.Daemons;
 import dev.highlander.internal.thread.Untraced;
@@ -548,7 +548,7 @@ public final class PostgresSession implements Runnable {
                     new SessionConnection(link, settings, admitted.timeline(), admitted.ledger(), runner);
             String url =
                     Objects.requireNonNullElse(link.connection().getMetaData().getURL(), "");
-            jdbcUrl = Optional.of(CloudSqlInstance.addTo(url, connector.driverProperties()));
+            jdbcUrl = Optional.of(ConnectorInstance.addTo(url, connector.driverProperties()));
             servers.saw(admitted.serverStart());
             if (listens) {
                 lifelines.connected(url);

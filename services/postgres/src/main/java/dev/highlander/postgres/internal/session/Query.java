@@ -1,5 +1,6 @@
 package dev.highlander.postgres.internal.session;
 
+import dev.highlander.internal.shared.PgQueryMode;
 import dev.highlander.internal.shared.PostgresPrimary;
 import dev.highlander.postgres.internal.protocol.LockId;
 import java.sql.Connection;
@@ -8,14 +9,12 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
-import org.postgresql.core.QueryExecutor;
 import org.postgresql.core.TransactionState;
 import org.postgresql.jdbc.PgConnection;
 import org.postgresql.jdbc.PreferQueryMode;
@@ -33,9 +32,6 @@ public final class Query {
     private static final String THEN = ";" + PostgresPrimary.ROUTE;
 
     private static final String LIMIT = PostgresPrimary.ROUTE + "select pg_catalog.set_config('lock_timeout', '";
-
-    private static final boolean CAN_CHANGE_MODE = Arrays.stream(QueryExecutor.class.getMethods())
-            .anyMatch(method -> method.getName().equals("setPreferQueryMode"));
 
     /** The servers that may answer a query. */
     public enum Source {
@@ -59,8 +55,11 @@ public final class Query {
     static void keepTogether(Connection connection) throws SQLException {
         connection.setAutoCommit(true);
         PgConnection driver = driverOf(connection);
-        if (driver.getPreferQueryMode() != PreferQueryMode.EXTENDED) { // old drivers lack the setter
-            driver.getQueryExecutor().setPreferQueryMode(PreferQueryMode.EXTENDED);
+        if (driver.getPreferQueryMode() != PreferQueryMode.EXTENDED
+                && !PgQueryMode.extended(driver).isSwitched()) {
+            throw new SQLException(
+                    "This Postgres driver can't be switched to preferQueryMode=extended, which the locks need."
+                            + " Give them a URL or a data source without that setting.");
         }
         driver.setForceBinary(false);
         if (driver.getPrepareThreshold() < 0) {
@@ -184,20 +183,16 @@ public final class Query {
         }
     }
 
-    /** Sends each part of {@code statement} as a simple query, with the parameters in its text. That needs pgjdbc 42.7.2. */
+    /** Sends each part of {@code statement} as a simple query, with the parameters in its text, if {@link #canSendSimply}. */
+    @SuppressWarnings("try")
     static void executeSimply(PreparedStatement statement) throws SQLException {
-        if (!CAN_CHANGE_MODE) {
+        try (PgQueryMode simple = PgQueryMode.simple(driverOf(statement.getConnection()))) {
             statement.execute();
-            return;
         }
-        QueryExecutor driver = driverOf(statement.getConnection()).getQueryExecutor();
-        PreferQueryMode before = driver.getPreferQueryMode();
-        driver.setPreferQueryMode(PreferQueryMode.SIMPLE);
-        try {
-            statement.execute();
-        } finally {
-            driver.setPreferQueryMode(before);
-        }
+    }
+
+    public static boolean canSendSimply(Connection connection) throws SQLException {
+        return PgQueryMode.canSendSimply(driverOf(connection));
     }
 
     /** Executes a statement that has no rows, and returns how many it has changed. */

@@ -4,19 +4,20 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.net.URLDecoder;
 import java.net.URLEncoder;
+import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.regex.Pattern;
 
 /**
- * The setting that names the server for the connector of Google Cloud SQL. That connector ignores the host of a JDBC URL, which is empty
+ * The setting that names the server for Google's connectors of Cloud SQL and AlloyDB. They ignore the host of a JDBC URL, which is empty
  * or the same for all servers.
  */
-public final class CloudSqlInstance {
-    private static final String NAME = "cloudSqlInstance";
-    private static final Pattern PARAMETER = Pattern.compile("[?&]" + NAME + "=([^&]+)");
+public final class ConnectorInstance {
+    private static final List<String> NAMES = List.of("cloudSqlInstance", "alloydbInstanceName");
+    private static final Pattern PARAMETER = Pattern.compile("[?&](?:" + String.join("|", NAMES) + ")=([^&]+)");
 
-    private CloudSqlInstance() {}
+    private ConnectorInstance() {}
 
     public static Optional<String> in(String jdbcUrl) {
         try {
@@ -32,10 +33,12 @@ public final class CloudSqlInstance {
 
     /** Adds the instance from the properties that the driver gets {@code beside} the URL, unless the URL has one itself. */
     public static String addTo(String jdbcUrl, Properties beside) {
-        String instance = beside.getProperty(NAME);
-        if (instance == null || in(jdbcUrl).isPresent()) {
-            return jdbcUrl;
+        for (String name : NAMES) {
+            String instance = beside.getProperty(name);
+            if (instance != null && in(jdbcUrl).isEmpty()) {
+                return jdbcUrl + (jdbcUrl.contains("?") ? "&" : "?") + name + "=" + URLEncoder.encode(instance, UTF_8);
+            }
         }
-        return jdbcUrl + (jdbcUrl.contains("?") ? "&" : "?") + NAME + "=" + URLEncoder.encode(instance, UTF_8);
+        return jdbcUrl;
     }
 }
