@@ -64,7 +64,7 @@ class RedisTest {
 
     @Test
     @Tag("thorough")
-    void status_shows_where_a_singleton_runs() throws Exception {
+    void status_shows_where_a_singleton_runs_and_names_refused_writes_before_it_advises_to_forget() throws Exception {
         assumeTrue(RedisServer.isInstalled(), RedisServer.missing());
         try (RedisServer server = RedisServer.start();
                 Highlander node = Highlander.connect(LockSettings.of(server.url())
@@ -76,6 +76,14 @@ class RedisTest {
                     .pollInterval(Duration.ofSeconds(2))
                     .untilAsserted(() -> assertThat(output(0, "status", "--locks=" + server.url()))
                             .contains("relay held web-1"));
+
+            server.command("CONFIG", "SET", "min-replicas-to-write", "1");
+
+            await().atMost(Duration.ofSeconds(90))
+                    .pollInterval(Duration.ofSeconds(2))
+                    .untilAsserted(() -> assertThat(output(0, "status", "--locks=" + server.url()))
+                            .containsSubsequence("refuses writes", "NOREPLICAS", "forget"));
+            server.command("CONFIG", "SET", "min-replicas-to-write", "0");
         }
     }
 }

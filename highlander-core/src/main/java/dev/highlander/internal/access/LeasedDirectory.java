@@ -4,6 +4,7 @@ import dev.highlander.lock.Key;
 import dev.highlander.spi.Access;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /** The directory of a lock service whose holders go on for their lease after their session or their entry is gone. */
 public interface LeasedDirectory extends LastTerm.Source {
@@ -23,6 +24,11 @@ public interface LeasedDirectory extends LastTerm.Source {
     /** Says which holders have left keys out of the latest reading. Those keys are listed by number, without a token. */
     default List<String> gaps() {
         return List.of();
+    }
+
+    /** Says why the lock service refuses all writes, if it can tell that without changing a record. Blocks. */
+    default Optional<String> writeRefusal() {
+        return Optional.empty();
     }
 
     /** Whether runs can reserve their keys on this lock service. Asks nobody, because a visit to a peer cluster takes seconds. */

@@ -172,6 +172,9 @@ public final class NamespaceReader {
         if (access.storesAllRequests()
                 && snapshot.roster().connected().isPresent()
                 && nodes.living().isEmpty()) {
+            if (access.keys() instanceof LeasedDirectory directory) {
+                add(Gap.Part.HEARTBEATS, directory.writeRefusal().stream().toList());
+            }
             return; // a question is a write, which must leave no trace in a mistyped database
         }
         nodes = Requester.with(access, "", requester -> poll(requester, MAX_CALLS));

@@ -86,10 +86,7 @@ final class NodeRules {
         silentHolders(keys).forEach(silent::remove); // the concerns of their keys name them
         Sentences.silence(silent).map(Concern::incomplete).ifPresent(all::add);
         for (Gap gap : reading.gaps()) {
-            all.add(
-                    gap.part() == Gap.Part.OBEDIENCE
-                            ? NOTE.of(Code.REQUEST_PENDING, "A drain or pause has not taken effect yet.", gap.why())
-                            : Concern.incomplete(gap.why()));
+            all.add(concernOf(gap));
         }
         all.addAll(ReservationRules.ofNamespace(reading));
         List<String> drained = reading.drains().map(Standstill::name).sorted().toList();
@@ -108,6 +105,18 @@ final class NodeRules {
                 .distinct()
                 .forEach(node -> waitingDrain(node, reading).ifPresent(all::add));
         return all;
+    }
+
+    private static Concern concernOf(Gap gap) {
+        return switch (gap.part()) {
+            case OBEDIENCE -> NOTE.of(Code.REQUEST_PENDING, "A drain or pause has not taken effect yet.", gap.why());
+            case HEARTBEATS ->
+                PROBLEM.of(
+                        Code.NODE_REFUSED,
+                        "The lock service refuses writes, so no node can take a key.",
+                        gap.why() + " Fix that first, because nodes that still run look dead until then.");
+            default -> Concern.incomplete(gap.why());
+        };
     }
 
     private static Optional<Concern> waitingDrain(String holder, Reading reading) {

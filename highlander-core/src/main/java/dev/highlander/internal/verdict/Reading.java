@@ -72,6 +72,8 @@ public record Reading(
             JOBS,
             TERMS,
             NODES,
+            /** The lock service refuses all writes, so living nodes look dead. */
+            HEARTBEATS,
             /** Whether a holder is about to obey a request. This is open for a moment after each drain. */
             OBEDIENCE
         }

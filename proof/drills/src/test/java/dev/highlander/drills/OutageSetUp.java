@@ -50,7 +50,7 @@ enum OutageSetUp {
             case TABLES -> Servers.pair(18, "tables:");
             case MARIADB -> new Single(MySqlServer.start(MySqlServer.Make.MARIADB));
             case REDIS -> new RedisSite();
-            case SENTINEL -> new SentinelSite(url -> url);
+            case SENTINEL -> new SentinelSite();
             case KUBERNETES -> new KubernetesSite(KubernetesServer.VERBS);
         };
     }

@@ -78,7 +78,7 @@ class StoreDrillIT {
             return switch (this) {
                 case KUBERNETES -> new KubernetesSite(KubernetesServer.VERBS);
                 case REDIS -> new RedisSite();
-                case SENTINEL -> new SentinelSite(url -> url);
+                case SENTINEL -> new SentinelSite();
             };
         }
 
@@ -155,7 +155,7 @@ class StoreDrillIT {
                 .hasSizeGreaterThan(times.size() / 2);
     }
 
-    /** Shows that the drill can fail: nodes that do not know the number of servers wait for no replica. */
+    /** Shows that the drill can fail: here {@code WAIT} only returns a high number, so nodes wait for no replica. */
     @Test
     void the_judge_sees_two_copies_when_a_split_meets_nodes_that_wait_for_no_majority() throws InterruptedException {
         assumeTrue(SetUp.SENTINEL.isWanted(), "-Ddrills.service names another");
@@ -164,7 +164,7 @@ class StoreDrillIT {
         // A holder that loses its connection during a split finds no Sentinel, and stops. On a busy machine that may
         // hide one overlap.
         List<Fault> faults = List.of(SPLIT, SPLIT, SPLIT);
-        Site site = new SentinelSite(url -> url.replace("&servers=3", ""));
+        Site site = new SentinelSite("rename-command WAIT \"\"", "rename-command INCRBY WAIT");
 
         Verdict verdict = run("no-majority", site, SetUp.SENTINEL.lease(), faults);
 

@@ -39,10 +39,10 @@ public final class SentinelGroup implements AutoCloseable {
 
     /**
      * Starts a group with the caller's proxies, whose Sentinels give up a primary after 3 s. {@code proxy} is called once for each
-     * server, with its real port.
+     * server, with its real port. {@code settings} are further lines of each server's configuration.
      */
-    public static SentinelGroup start(IntUnaryOperator proxy) {
-        return start(proxy, SOON_MILLIS);
+    public static SentinelGroup start(IntUnaryOperator proxy, List<String> settings) {
+        return start(proxy, SOON_MILLIS, settings.toArray(String[]::new));
     }
 
     private static SentinelGroup start(@Nullable IntUnaryOperator proxy, String downAfterMillis, String... settings) {

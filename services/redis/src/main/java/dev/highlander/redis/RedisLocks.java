@@ -12,7 +12,7 @@ import javax.net.ssl.SSLContext;
  *
  * <p>A URL names a server, as {@code redis://user:password@host:6379/0?servers=1}, or its Sentinels, as
  * {@code redis-sentinel://a,b,c?master=mymaster&servers=3}. With {@code rediss} it uses TLS. {@code servers} counts the primary and all
- * its replicas. Without it, two copies can run after a failover.
+ * its replicas. Without it, Sentinels are refused, and so is a server that has a replica when the node first connects.
  */
 public final class RedisLocks {
     private RedisLocks() {}

@@ -171,8 +171,7 @@ class SharedStoreTest {
     }
 
     private static StoreDirectory directory(Store of) {
-        return new StoreDirectory(
-                () -> of.list(Store.LOCKS), key -> of.delete(Store.LOCKS, key), Namespace.DEFAULT, Time.system());
+        return new StoreDirectory(StoreDirectory.Lender.of(() -> of), Namespace.DEFAULT, Time.system());
     }
 
     private static Content beatAt(long micros) {

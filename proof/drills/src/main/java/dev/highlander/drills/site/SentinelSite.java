@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -22,15 +21,13 @@ public final class SentinelSite implements Site {
     private final Map<Integer, SilentProxy> shared = new HashMap<>();
 
     private final List<List<SilentProxy>> nodes = new ArrayList<>();
-    private final UnaryOperator<String> editUrl;
     private final SentinelGroup group;
     private @Nullable RedisServer deposed;
 
-    /** Starts the servers. {@code editUrl} may change the settings of the nodes. */
-    public SentinelSite(UnaryOperator<String> editUrl) {
-        this.editUrl = editUrl;
+    /** Starts the servers. {@code settings} are further lines of each server's configuration. */
+    public SentinelSite(String... settings) {
         group = SentinelGroup.start(
-                port -> shared.computeIfAbsent(port, SilentProxy::new).port());
+                port -> shared.computeIfAbsent(port, SilentProxy::new).port(), List.of(settings));
     }
 
     /** The Sentinels name the shared wires. A node that followed them could not be cut off, so its wires name its own. */
@@ -59,7 +56,7 @@ public final class SentinelSite implements Site {
 
     @Override
     public String url(List<Integer> ports) {
-        return editUrl.apply(group.url(ports.subList(0, group.sentinels().size())));
+        return group.url(ports.subList(0, group.sentinels().size()));
     }
 
     @Override

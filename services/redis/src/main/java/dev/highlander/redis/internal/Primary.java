@@ -44,6 +44,7 @@ final class Primary implements AutoCloseable {
     private final Time time;
     private final RedisProblems problems;
     private final Warnings warnings;
+    private final ServerCount servers;
     private final Agenda deadlines;
     private final Set<Link> open = ConcurrentHashMap.newKeySet();
     private final ReentrantLock turn = new ReentrantLock(true);
@@ -65,8 +66,9 @@ final class Primary implements AutoCloseable {
     @GuardedBy("turn")
     private long lastLoginTook;
 
-    Primary(RedisUrl url, Duration limit, Time time) {
+    Primary(RedisUrl url, ServerCount servers, Duration limit, Time time) {
         this.url = url;
+        this.servers = servers;
         this.limit = limit;
         this.time = time;
         this.problems = new RedisProblems(url);
@@ -139,7 +141,7 @@ final class Primary implements AutoCloseable {
     private Reply run(Link link, String shelf, String request, List<String> arguments) {
         List<String> words = new ArrayList<>(List.of(Script.SHA1, "2", PREFIX + Store.LOCKS, PREFIX + shelf));
         String random = UUID.randomUUID().toString().replace("-", "");
-        words.addAll(List.of(request, proved, Integer.toString(url.servers), random, channel()));
+        words.addAll(List.of(request, proved, Integer.toString(servers.limit()), random, channel()));
         words.addAll(arguments);
         Object answer;
         try {
@@ -149,6 +151,7 @@ final class Primary implements AutoCloseable {
             answer = link.call(Command.EVAL, words);
         }
         Reply reply = new Reply((List<?>) answer);
+        servers.check(reply);
         problems.check(reply);
         return reply;
     }
@@ -291,6 +294,7 @@ final class Primary implements AutoCloseable {
             throw problems.late();
         }
         try {
+            servers.repeatRefusal();
             return work.apply(connected(deadline));
         } finally {
             turn.unlock();
@@ -299,6 +303,10 @@ final class Primary implements AutoCloseable {
 
     List<Problem> warnings() {
         return warnings.present();
+    }
+
+    long losses() {
+        return warnings.losses();
     }
 
     boolean keepsRecords() {

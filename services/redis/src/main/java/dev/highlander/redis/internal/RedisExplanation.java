@@ -23,7 +23,7 @@ final class RedisExplanation extends Explanation {
     public String afterOverlap() {
         return servers > 0
                 ? ""
-                : ", after a failover. State the number of servers in the URL, as servers=1 or servers=3";
+                : ", after a failover to a replica that has attached since the node's start. State the number of servers in the URL, as servers=1 or servers=3";
     }
 
     @Override

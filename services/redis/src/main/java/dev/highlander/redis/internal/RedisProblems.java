@@ -42,6 +42,30 @@ record RedisProblems(RedisUrl url) {
         }
     }
 
+    /** {@code reply} has shown a replica, or a primary with replicas. */
+    StoreException serversMissing(Reply reply) {
+        boolean isReplica = reply.is("replica");
+        String count = isReplica ? "2" : reply.text(1);
+        return refusal(
+                "SERVERS_MISSING",
+                url + (isReplica ? " is a replica" : " has " + count + " servers with its replicas")
+                        + ", but the setting servers is missing, so two copies could run after a failover.",
+                (isReplica ? "Point the URL at the primary. " : "") + countServers(Integer.parseInt(count)));
+    }
+
+    /** The remedy for a missing setting {@code servers}, with its cost. */
+    static String countServers(int count) {
+        return "Count the primary and all its replicas, as in servers=" + count + ", and restart this node. "
+                + (count == 2
+                        ? "With servers=2, work stops while either server is down, so add a second replica if it must go on."
+                        : "Work then needs " + (count / 2 + 1) + " of the " + count + " servers.");
+    }
+
+    /** {@code error} is the answer to a write. */
+    String writeRefusal(String error) {
+        return url + " answered \"" + error.replaceFirst("(?s)\\. .*|\\.$", "") + "\".";
+    }
+
     StoreException of(JedisException failure, Address address, boolean isLate) {
         boolean isSentinel = url.master.isPresent() && url.addresses.contains(address);
         String who = (isSentinel ? "The Sentinel at " : "Redis at ") + address;

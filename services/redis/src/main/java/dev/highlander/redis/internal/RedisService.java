@@ -26,7 +26,21 @@ final class RedisService extends StoreService {
 
     @Override
     protected Store store(Duration limit) {
+        refuseUncountedSentinels();
         return new RedisStore(url, limit, time());
+    }
+
+    @Override
+    protected Store storeOfVisit(Duration limit) {
+        return new RedisStore(url, ServerCount.ofVisitor(url), limit, time());
+    }
+
+    private void refuseUncountedSentinels() {
+        if (url.master.isPresent() && url.servers == 0) {
+            throw new IllegalArgumentException("Sentinels promote replicas, but the setting servers is missing, so two"
+                    + " copies could run after a failover. " + RedisProblems.countServers(3)
+                    + " With servers=2, it stops while either server is down.");
+        }
     }
 
     @Override
@@ -51,6 +65,7 @@ final class RedisService extends StoreService {
 
     @Override
     public Explanation explain(Lease lease, Explanation.Stop stop, Optional<Locks> connected) {
+        refuseUncountedSentinels();
         return new RedisExplanation(guarantee(lease), stop, !stopsOnOutage, url.servers);
     }
 

@@ -2,6 +2,7 @@ package dev.highlander.redis.internal;
 
 import dev.highlander.internal.shared.ComparingStore;
 import dev.highlander.internal.shared.ReservingStore;
+import dev.highlander.internal.shared.VolatileStore;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Namespace;
 import dev.highlander.spi.OutputStore;
@@ -22,20 +23,24 @@ import java.util.concurrent.LinkedBlockingQueue;
 import redis.clients.jedis.exceptions.JedisException;
 
 /** Records in hashes of Redis. A view reads only what has changed, when a write has published a {@linkplain HeartbeatFeed hint}. */
-final class RedisStore implements Store, ReservingStore, ComparingStore {
+final class RedisStore implements Store, ReservingStore, ComparingStore, VolatileStore {
     /** A node has one life at a time. The reserve is for late writes of earlier ones. */
     private static final int REMEMBERED_LIVES = 64;
     /** A script blocks all clients of the server. A batch of this size takes a few milliseconds, and has about 130 kB. */
     private static final int BATCH_SIZE = 250;
 
     private final Primary primary;
-    private final int database;
+    private final RedisUrl url;
     private final Time time;
     final Set<String> ownLives = new CopyOnWriteArraySet<>(); // the oldest first
 
     RedisStore(RedisUrl url, Duration limit, Time time) {
-        this.primary = new Primary(url, limit, time);
-        this.database = url.database;
+        this(url, ServerCount.ofNode(url), limit, time);
+    }
+
+    RedisStore(RedisUrl url, ServerCount servers, Duration limit, Time time) {
+        this.primary = new Primary(url, servers, limit, time);
+        this.url = url;
         this.time = time;
     }
 
@@ -190,8 +195,19 @@ final class RedisStore implements Store, ReservingStore, ComparingStore {
     }
 
     @Override
+    public long losses() {
+        return primary.losses();
+    }
+
+    @Override
+    public Optional<String> writeRefusal() {
+        Reply reply = primary.ask(LOCKS, "probe", List.of());
+        return reply.is("refused") ? Optional.of(new RedisProblems(url).writeRefusal(reply.text(1))) : Optional.empty();
+    }
+
+    @Override
     public String place() {
-        return "redis " + database;
+        return "redis " + url.database;
     }
 
     @Override

@@ -28,6 +28,7 @@ final class Warnings {
     private long shelfLossUntil = Long.MIN_VALUE;
     private Optional<Problem> eviction = Optional.empty();
     private boolean keepsRecords;
+    private long losses;
 
     Warnings(RedisUrl url, Time time) {
         this.url = url;
@@ -41,6 +42,9 @@ final class Warnings {
         if (!reply.text(1).equals(generation) && !(generation.isEmpty() && cause.equals("empty"))) {
             loss = Optional.of(cause.equals("replica") ? replicaAttached() : writesLost());
             lossUntil = time.nanos() + TimeUnit.SECONDS.toNanos(LOSS_SECONDS - Long.parseLong(reply.text(3)));
+        }
+        if (!reply.text(1).equals(generation)) {
+            losses++;
         }
         generation = reply.text(1);
         inspectAt.replaceAll((shelf, at) -> time.nanos());
@@ -59,6 +63,7 @@ final class Warnings {
     /** Notes when the shelf last vanished. After a new loss, the next request inspects it, because the policy may have changed. */
     synchronized void lastLoss(String shelf, String at) {
         if (!at.equals(lostAt.getOrDefault(shelf, "0"))) {
+            losses++;
             lostAt.put(shelf, at);
             inspectAt.put(shelf, time.nanos());
         }
@@ -83,6 +88,11 @@ final class Warnings {
                         "Set the policy to noeviction or a volatile one, or use another server."));
     }
 
+    /** Counts the generations, and the times that a shelf has vanished. */
+    synchronized long losses() {
+        return losses;
+    }
+
     /** False until the first inspection, and for a server that hides its settings. */
     synchronized boolean keepsRecords() {
         return keepsRecords;
@@ -92,7 +102,8 @@ final class Warnings {
         return new Problem(
                 "RECORDS_MAY_BE_OLD",
                 url + " has restarted, failed over or lost its keys."
-                        + " Pauses, drains and records of jobs may be old or missing, and a recent tick may run again.",
+                        + " Records of jobs may be old or missing, so a recent tick may run again. A pause or drain is lost"
+                        + " unless a running node knows it.",
                 "Check them with 'highlander status'. A single server keeps them across restarts if it has appendonly yes and appendfsync always.");
     }
 
@@ -111,7 +122,7 @@ final class Warnings {
                 : Optional.of(new Problem(
                         "RECORDS_LOST",
                         url + " has evicted or deleted this namespace's pauses and drains, or its records of jobs."
-                                + " A paused singleton may start, or a recent scheduled run may be repeated.",
+                                + " A recent scheduled run may be repeated, and a pause or drain is lost unless a running node knows it.",
                         "Check them with 'highlander status', and check the server's maxmemory-policy."));
     }
 
@@ -121,8 +132,9 @@ final class Warnings {
                 .toList();
     }
 
+    /** Waits for the first connection, because a server with replicas is refused instead. */
     private Optional<Problem> unstated() {
-        return url.servers > 0
+        return url.servers > 0 || generation.isEmpty()
                 ? Optional.empty()
                 : Optional.of(
                         new Problem(

@@ -6,7 +6,7 @@
 --   .cause, .began      why and when that was
 --   .changes, .0, .1 …  the number of changes, and a ring with the names of the latest records that changed
 --   .size               the number of fields, which reveals an HDEL or HSET by hand
---   .proof              written only so that WAIT has something to wait for
+--   .proof              written only so that WAIT has something to wait for, or to see whether the server accepts writes
 --   .lost:HASH          for each other hash that has had records: when it was last found to have vanished, or 0
 -- Such a hash has the field .kept, so it does not vanish with its last record.
 local locks, shelf = KEYS[1], KEYS[2]
@@ -139,6 +139,9 @@ if request == 'inspect' then
   local memory, lost = info('memory'), mark()
   return {'inspected', field(memory, 'maxmemory_policy') or '', field(memory, 'maxmemory') or '0', tostring(redis.call('TIME')[1] - lost),
     field(info('persistence'), 'aof_enabled') or '0'}
+elseif request == 'probe' then
+  local result = redis.pcall('HSET', locks, '.proof', random)
+  return type(result) == 'table' and {'refused', result.err} or {'accepted'}
 elseif request == 'read' then
   local records = {}
   for i = 6, #ARGV do

@@ -3,10 +3,9 @@ package dev.highlander.redis.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.LockSettings;
+import dev.highlander.lock.Node;
 import dev.highlander.spi.Explanation;
-import dev.highlander.store.spi.Store;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -122,8 +121,14 @@ class RedisUrlTest {
         assertThat(unstated.guarantee(Fixture.LEASE).bounds().overlap()).isEmpty();
         assertThat(unstated.explain(Fixture.LEASE, stop, Optional.empty()).afterOverlap())
                 .contains("servers=1");
-        try (Store store = unstated.store(Duration.ofSeconds(1))) {
-            assertThat(store.warning()).map(Problem::code).contains("SERVERS_NOT_STATED");
-        }
+    }
+
+    @Test
+    void a_node_needs_the_number_of_servers_behind_sentinels() {
+        RedisService sentinels = Fixture.service("redis-sentinel://127.0.0.1?master=main");
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> sentinels.open(Node.named("a"), Fixture.LEASE))
+                .withMessageContainingAll("two copies", "servers=3", "servers=2");
     }
 }

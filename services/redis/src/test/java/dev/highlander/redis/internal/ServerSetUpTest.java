@@ -131,14 +131,14 @@ class ServerSetUpTest {
         String down = "127.0.0.1:" + Ports.take();
         String one = "redis-sentinel://127.0.0.1:" + sentinel.port();
 
-        assertThat(fixture.store(one + "," + down + "?master=main&sentinel-password=watch")
-                        .list(LOCKS))
-                .isEmpty();
-        assertThat(refusal(one + "?master=main").remedy()).contains("sentinel-password");
-        assertThat(refusal(one + "," + down + "?master=other&sentinel-password=watch")
+        Store visitor = fixture.closing(Fixture.service(one + "," + down + "?master=main&sentinel-password=watch")
+                .storeOfVisit(Fixture.TIMEOUT));
+        assertThat(visitor.list(LOCKS)).isEmpty();
+        assertThat(refusal(one + "?servers=3&master=main").remedy()).contains("sentinel-password");
+        assertThat(refusal(one + "," + down + "?servers=3&master=other&sentinel-password=watch")
                         .code())
                 .isEqualTo("UNKNOWN_MASTER");
-        assertThat(refusal(one.replace("//", "//" + down + ",") + "?master=other&sentinel-password=watch")
+        assertThat(refusal(one.replace("//", "//" + down + ",") + "?servers=3&master=other&sentinel-password=watch")
                         .code())
                 .isEqualTo("UNKNOWN_MASTER");
     }
@@ -164,6 +164,47 @@ class ServerSetUpTest {
         Problem tooMany = refusal(primary.url());
         assertThat(tooMany.code()).isEqualTo("MORE_SERVERS");
         assertThat(tooMany.what()).contains("2 servers");
+    }
+
+    @Test
+    void without_servers_a_node_that_first_meets_replication_stays_refused_after_a_failover() {
+        RedisServer primary = fixture.server();
+        RedisServer replica = fixture.server("replicaof 127.0.0.1 " + primary.port());
+        Fixture.await(() -> primary.info("slave0").contains("state=online"));
+        Store atPrimary = fixture.store(withoutServers(primary));
+        Store atReplica = fixture.store(withoutServers(replica));
+        Store visitor = fixture.closing(Fixture.service(withoutServers(primary)).storeOfVisit(Fixture.TIMEOUT));
+
+        assertThat(failure(() -> atPrimary.list(LOCKS)).problem().remedy()).contains("servers=2", "either server");
+        assertThat(failure(() -> atReplica.list(LOCKS)).isRefusal()).isTrue();
+        assertThat(visitor.list(LOCKS)).isEmpty();
+
+        replica.command("REPLICAOF", "NO", "ONE");
+        Fixture.await(() -> primary.info("connected_slaves").equals("0"));
+
+        for (Store store : List.of(atPrimary, atReplica)) {
+            Problem problem = failure(() -> store.list(LOCKS)).problem();
+            assertThat(problem.code()).isEqualTo("SERVERS_MISSING");
+            assertThat(store.mayPass(problem)).isFalse();
+            assertThat(store.warnings()).isEmpty();
+        }
+    }
+
+    @Test
+    void without_servers_a_replica_that_attaches_later_stops_nothing() {
+        RedisServer primary = fixture.server();
+        Store store = fixture.store(withoutServers(primary));
+        assertThat(store.list(LOCKS)).isEmpty();
+
+        fixture.server("replicaof 127.0.0.1 " + primary.port());
+        Fixture.await(() -> primary.info("slave0").contains("state=online"));
+
+        assertThat(store.create(LOCKS, "a", content("x"))).isPresent();
+        assertThat(store.warnings()).map(Problem::code).contains("SERVERS_NOT_STATED");
+    }
+
+    private static String withoutServers(RedisServer server) {
+        return "redis://127.0.0.1:" + server.port();
     }
 
     @Test

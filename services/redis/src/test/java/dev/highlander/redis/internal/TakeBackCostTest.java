@@ -81,7 +81,7 @@ class TakeBackCostTest {
     @Test
     void sentinels() throws InterruptedException {
         assumeTrue(RedisServer.isInstalled(), RedisServer.missing());
-        SentinelGroup group = fixture.closing(SentinelGroup.start(this::wireTo));
+        SentinelGroup group = fixture.closing(SentinelGroup.start(this::wireTo, List.of()));
         url = group.url();
         start(this::loop, "a");
         start(this::loop, "b", "c");

@@ -78,7 +78,7 @@ public record AddedProperties(
     /**
      * Settings of Redis.
      *
-     * @param servers Number of Redis servers: the primary and all its replicas. Without it, two copies can run after a failover.
+     * @param servers Number of Redis servers: the primary and all its replicas. Without it, a server with a replica is refused.
      */
     public record Redis(@Nullable Integer servers) {}
 

@@ -4,6 +4,7 @@ import dev.highlander.internal.shared.ComparingStore;
 import dev.highlander.internal.shared.ConditionalReads;
 import dev.highlander.internal.shared.KeyShelf;
 import dev.highlander.internal.shared.ReservationShelf;
+import dev.highlander.internal.shared.VolatileStore;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.Namespace;
@@ -23,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** The notes of a namespace, or the records of its jobs: one text in each record. No view follows them. */
 public sealed class Shelf implements JobRecords, ConditionalReads, KeyShelf, OutputStore.Source {
@@ -95,7 +97,24 @@ public sealed class Shelf implements JobRecords, ConditionalReads, KeyShelf, Out
 
     @Override
     public Map<String, String> readAll() {
-        return textsOf(byId(list()));
+        return textsOf(allItems());
+    }
+
+    /** Reads all records, by their ids. */
+    Map<String, Item> allItems() {
+        return byId(list());
+    }
+
+    /** See {@link VolatileStore#losses}. */
+    long losses() {
+        return store.get() instanceof VolatileStore server ? server.losses() : 0;
+    }
+
+    /** Writes a lost record again with its original time, unless somebody has changed what was {@code found} in its place. */
+    void restore(Item lost, @Nullable Item found) {
+        var unused = found == null
+                ? store.get().create(name, lost.name(), lost.content())
+                : store.get().replace(name, found, lost.content());
     }
 
     @Override
@@ -144,7 +163,7 @@ public sealed class Shelf implements JobRecords, ConditionalReads, KeyShelf, Out
         return items;
     }
 
-    private static Map<String, String> textsOf(Map<String, Item> items) {
+    static Map<String, String> textsOf(Map<String, Item> items) {
         Map<String, String> texts = new HashMap<>();
         items.forEach((id, item) -> texts.put(id, textOf(item)));
         return texts;
@@ -156,7 +175,7 @@ public sealed class Shelf implements JobRecords, ConditionalReads, KeyShelf, Out
     }
 
     /** A record whose text was removed by an edit is damaged, not absent. */
-    private static String textOf(Item item) {
+    static String textOf(Item item) {
         return item.content().facts().getOrDefault(TEXT, "?");
     }
 

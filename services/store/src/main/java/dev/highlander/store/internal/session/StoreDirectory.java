@@ -2,6 +2,7 @@ package dev.highlander.store.internal.session;
 
 import dev.highlander.internal.access.LastTerm;
 import dev.highlander.internal.access.LeasedDirectory;
+import dev.highlander.internal.shared.VolatileStore;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory;
@@ -12,6 +13,7 @@ import dev.highlander.store.internal.protocol.ParsedRecord;
 import dev.highlander.store.internal.protocol.RecordNames;
 import dev.highlander.store.internal.protocol.StoreRules;
 import dev.highlander.store.spi.Item;
+import dev.highlander.store.spi.Store;
 import dev.highlander.time.Time;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,7 +26,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -37,17 +39,29 @@ public final class StoreDirectory implements KeyDirectory, LeasedDirectory {
     private static final StoreRules RULES = new StoreRules(Lease.DEFAULT);
     private static final long POLL_MILLIS = 200;
 
-    private final Supplier<List<Item>> lists;
-    private final Predicate<Item> delete;
+    /** Lends the store for one request. */
+    public interface Lender {
+        <T> T ask(Function<Store, T> request);
+
+        static Lender of(Supplier<Store> store) {
+            return new Lender() {
+                @Override
+                public <T> T ask(Function<Store, T> request) {
+                    return request.apply(store.get());
+                }
+            };
+        }
+    }
+
+    private final Lender store;
     private final Namespace namespace;
     private final Time time;
 
     /** The previous list. It remembers since when each version is known, so that only the first reading waits for a dead holder. */
     private volatile Map<String, ParsedRecord> known = Map.of();
 
-    public StoreDirectory(Supplier<List<Item>> lists, Predicate<Item> delete, Namespace namespace, Time time) {
-        this.lists = lists;
-        this.delete = delete;
+    public StoreDirectory(Lender store, Namespace namespace, Time time) {
+        this.store = store;
         this.namespace = namespace;
         this.time = time;
     }
@@ -70,7 +84,7 @@ public final class StoreDirectory implements KeyDirectory, LeasedDirectory {
 
     private Map<String, ParsedRecord> list() {
         Map<String, ParsedRecord> all = new HashMap<>();
-        List<Item> items = lists.get();
+        List<Item> items = store.ask(open -> open.list(Store.LOCKS));
         long now = time.nanos();
         for (Item item : items) {
             ParsedRecord before = known.get(item.name());
@@ -92,6 +106,11 @@ public final class StoreDirectory implements KeyDirectory, LeasedDirectory {
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
+    }
+
+    @Override
+    public Optional<String> writeRefusal() {
+        return store.ask(open -> open instanceof VolatileStore server ? server.writeRefusal() : Optional.empty());
     }
 
     @Override
@@ -138,7 +157,8 @@ public final class StoreDirectory implements KeyDirectory, LeasedDirectory {
         return recordsOf(key, all)
                 .allMatch(record -> ForgetRule.isUnshared(record, key, namespace)
                         && ForgetRule.mayDelete(record, all, time.instant().toEpochMilli())
-                        && (delete.test(record.item()) || !list().containsKey(record.name())));
+                        && (store.ask(open -> open.delete(Store.LOCKS, record.item()))
+                                || !list().containsKey(record.name())));
     }
 
     private Stream<ParsedRecord> recordsOf(Key key, Map<String, ParsedRecord> all) {

@@ -159,11 +159,7 @@ public final class StoreLocks implements Locks {
 
     @Override
     public Optional<KeyDirectory> keyDirectory() {
-        return Optional.of(new StoreDirectory(
-                () -> session.store().list(Store.LOCKS),
-                key -> session.store().delete(Store.LOCKS, key),
-                identity.namespace(),
-                time));
+        return Optional.of(new StoreDirectory(StoreDirectory.Lender.of(session::store), identity.namespace(), time));
     }
 
     @Override

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** The notes of a node. Requests take turns, so listeners get the notes in the order in which they were read. */
 final class StoreNotes implements NoteBoard.Store {
     private final Shelf shelf;
+    private final NoteMemory memory;
     private final Time time;
     private final Executor telling;
     private final Consumer<@Nullable Throwable> loaded;
@@ -23,6 +24,7 @@ final class StoreNotes implements NoteBoard.Store {
     /** {@code loaded} gets the failure of each load, or null once the listeners have the notes. */
     StoreNotes(Shelf shelf, Time time, Executor telling, Runnable whenHeard, Consumer<@Nullable Throwable> loaded) {
         this.shelf = shelf;
+        this.memory = new NoteMemory(shelf, time);
         this.time = time;
         this.telling = telling;
         this.loaded = loaded;
@@ -50,7 +52,7 @@ final class StoreNotes implements NoteBoard.Store {
     public CompletionStage<Optional<Map<String, String>>> load() {
         CompletableFuture<Optional<Map<String, String>>> told = new CompletableFuture<>();
         var unused = inTurn(() -> {
-                    Map<String, String> all = shelf.readAll();
+                    Map<String, String> all = memory.readAll();
                     telling.execute(() -> {
                         board.read(all);
                         loaded.accept(null);

@@ -15,6 +15,7 @@ import dev.highlander.redis.RedisLocks;
 import dev.highlander.spi.LockServiceProvider.Context;
 import dev.highlander.spi.LockServices;
 import dev.highlander.spring.Fakes;
+import dev.highlander.spring.LocksHealth;
 import dev.highlander.spring.Ran;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -127,6 +128,36 @@ class RedisTest {
                     "spring.ssl.bundle.pem.cache.truststore.certificate=file:" + ca,
                     "spring.ssl.bundle.pem.cache.keystore.certificate=file:" + ca,
                     "spring.ssl.bundle.pem.cache.keystore.private-key=file:" + key);
+        }
+    }
+
+    @Test
+    @Tag("thorough")
+    void without_servers_a_replica_fails_the_start_or_else_the_health() {
+        assumeTrue(RedisServer.isInstalled(), RedisServer.missing());
+        try (RedisServer primary = RedisServer.start()) {
+            ApplicationContextRunner unstated = application.withPropertyValues(
+                    "highlander.url=redis://127.0.0.1:" + primary.port(), "highlander.lease=60s");
+            unstated.run(context -> assertThat(context).hasNotFailed());
+
+            try (RedisServer replica = RedisServer.start("replicaof 127.0.0.1 " + primary.port())) {
+                await().atMost(Duration.ofSeconds(90))
+                        .until(() -> primary.info("slave0").contains(replica.port() + ",state=online"));
+                unstated.run(context -> assertThat(context)
+                        .getFailure()
+                        .hasStackTraceContaining("highlander.redis.servers")
+                        .hasStackTraceContaining("servers=2"));
+
+                primary.command("ACL", "SETUSER", "default", "-eval", "-evalsha");
+                unstated.run(context -> {
+                    primary.command("ACL", "SETUSER", "default", "+eval", "+evalsha");
+                    LocksHealth health = context.getBean(LocksHealth.class);
+
+                    await().atMost(Duration.ofSeconds(90))
+                            .until(() -> health.report().toString().contains("SERVERS_MISSING"));
+                    assertThat(health.report().up()).isFalse();
+                });
+            }
         }
     }
 

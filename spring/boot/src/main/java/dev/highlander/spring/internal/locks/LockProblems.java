@@ -1,5 +1,6 @@
 package dev.highlander.spring.internal.locks;
 
+import dev.highlander.lock.Condition.Problem;
 import dev.highlander.spring.ApplicationDatabase;
 import dev.highlander.spring.internal.SetupException;
 import java.util.List;
@@ -54,6 +55,11 @@ public final class LockProblems {
                 "The lock service of " + origin + " can't be used: " + why.getMessage(),
                 "Correct " + properties + ".",
                 why);
+    }
+
+    static SetupException uncountedReplicas(Problem refusal) {
+        return new SetupException(
+                refusal.what(), refusal.remedy() + " The property for that setting is highlander.redis.servers.");
     }
 
     static SetupException oldMongoDriver() {

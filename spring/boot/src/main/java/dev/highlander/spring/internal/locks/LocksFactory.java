@@ -1,12 +1,14 @@
 package dev.highlander.spring.internal.locks;
 
 import dev.highlander.internal.settings.ServiceSwitch;
+import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.LockSettings;
 import dev.highlander.lock.Locks;
 import dev.highlander.redis.RedisLocks;
 import dev.highlander.spi.Listen;
 import dev.highlander.spi.LockServiceProvider;
 import dev.highlander.spi.LockServices;
+import dev.highlander.spi.Visitors;
 import dev.highlander.spi.WrappingDrivers;
 import dev.highlander.spring.ApplicationDatabase;
 import dev.highlander.spring.HighlanderProperties;
@@ -152,9 +154,26 @@ public final class LocksFactory {
     }
 
     private Locks redis(LockSettings settings) {
-        return lockProperties.isShortForm()
+        Locks locks = lockProperties.isShortForm()
                 ? new ApplicationRedis(binder).open(settings, beans)
                 : RedisLocks.connect(settings);
+        if (!locks.guarantee().neverTwo()) { // the number of servers is not stated
+            refuseReplicas(locks);
+        }
+        return locks;
+    }
+
+    /** Waits for the first connection, because this refusal lasts, and an application that went on would never run its singletons. */
+    private static void refuseReplicas(Locks locks) {
+        try {
+            Problem first = Visitors.firstCondition(locks).problem().orElse(null);
+            if (first != null && first.code().equals("SERVERS_MISSING")) {
+                locks.close();
+                throw LockProblems.uncountedReplicas(first);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /** Lets providers find the application's jars and beans. */
