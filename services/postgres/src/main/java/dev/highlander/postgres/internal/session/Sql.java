@@ -160,10 +160,13 @@ public final class Sql {
             + " and not (" + SPARE + ")), 0) = ?::bigint, current_setting('transaction_read_only')::bool, "
             + TAKEN_PLACES;
 
-    /** The columns that show whether there is room for announced checks: the nodes of the namespace, and the queue. */
+    /**
+     * The columns that show whether there is room for announced checks: the nodes of the namespace, and the queue. In a simple query, old
+     * drivers write a negative number without brackets, so its sign would apply after the cast.
+     */
     private static final String ROOM =
             ", count(*) filter (where l.locktype = 'advisory' and l.database = ?::bigint::oid"
-                    + " and l.mode = 'ShareLock' and l.classid = ?::int::oid and l.objsubid = 2) as nodes,"
+                    + " and l.mode = 'ShareLock' and l.classid = (?)::int::oid and l.objsubid = 2) as nodes,"
                     + " pg_notification_queue_usage() as queue";
 
     /**
