@@ -63,7 +63,7 @@ public record SingletonReport(
      * @param to the state entered
      * @param reason the reason for the step
      * @param at the time of the step
-     * @param cause the failure, if there was one
+     * @param cause the class of the failure, if there was one. Its message is left out, because it may hold secrets
      */
     public record TransitionReport(
             String from,

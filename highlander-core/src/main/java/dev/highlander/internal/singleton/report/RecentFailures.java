@@ -3,9 +3,6 @@ package dev.highlander.internal.singleton.report;
 import dev.highlander.Reason;
 import dev.highlander.State;
 import dev.highlander.Transition;
-import dev.highlander.internal.supervisor.DeadComponentException;
-import dev.highlander.internal.thread.FutureFailures;
-import dev.highlander.supervisor.CommandFailedException;
 import dev.highlander.time.Time;
 import java.time.Duration;
 import java.time.Instant;
@@ -62,19 +59,8 @@ final class RecentFailures {
         return lastFailure()
                 .filter(last -> last.at().plus(RECENT).isAfter(time.instant()))
                 .flatMap(Transition::cause)
-                .map(cause ->
-                        subject + " has failed in the last " + RECENT.toMinutes() + " minutes: " + describe(cause));
-    }
-
-    /** Ends a sentence with a failure. It leaves out the message of the application's exceptions, which may hold secrets. */
-    static String describe(Throwable failure) {
-        Throwable cause = FutureFailures.unwrap(failure);
-        if (cause instanceof CommandFailedException command) {
-            return "exit status " + command.status() + ".";
-        }
-        return cause instanceof DeadComponentException
-                ? String.valueOf(cause.getMessage())
-                : cause.getClass().getName() + ".";
+                .map(cause -> subject + " has failed in the last " + RECENT.toMinutes() + " minutes: "
+                        + FailureName.endingSentence(cause));
     }
 
     /** Whether the child has ended by itself twice within the {@link #RECENT} time. */

@@ -101,7 +101,8 @@ final class TreeWatch implements TreeListener {
             Failures before = failures.get(path);
             failures.put(
                     path,
-                    new Failures(before == null ? Instant.MIN : before.latest, now(), RecentFailures.describe(cause)));
+                    new Failures(
+                            before == null ? Instant.MIN : before.latest, now(), FailureName.endingSentence(cause)));
         }
     }
 

@@ -22,6 +22,7 @@ import dev.highlander.testkit.FakeLocks;
 import dev.highlander.time.Time;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.search.MeterNotFoundException;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -65,6 +66,20 @@ class ActuatorTest {
             assertThat(here.why()).contains(here.since());
             assertThat(here.holder())
                     .isEqualTo(new SingletonReport.HolderReport("node", null, here.token(), here.since()));
+        });
+    }
+
+    @Test
+    void neither_the_endpoint_nor_the_health_shows_the_message_of_an_exception() {
+        boot().withBean(Refused.class).run(context -> {
+            HighlanderEndpoint endpoint = context.getBean(HighlanderEndpoint.class);
+
+            String shown = await().atMost(Duration.ofMinutes(2))
+                    .until(
+                            () -> endpoint.overview() + " " + details(context),
+                            all -> all.contains("cause=java.io.IOException"));
+
+            assertThat(shown).doesNotContain("s3cret");
         });
     }
 
@@ -314,6 +329,13 @@ class ActuatorTest {
     @Configuration(proxyBeanMethods = false)
     @EnableAutoConfiguration(excludeName = {Fakes.MONGO_OF_BOOT_3, Fakes.MONGO_OF_BOOT_4})
     static class Application {}
+
+    static class Refused {
+        @ClusterSingleton("feed")
+        void feed() throws IOException {
+            throw new IOException("401 for https://partner.example/feed?key=s3cret");
+        }
+    }
 
     record Two(Ran ran) {
         @ClusterSingleton("here")

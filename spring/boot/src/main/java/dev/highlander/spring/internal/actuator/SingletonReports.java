@@ -8,6 +8,7 @@ import dev.highlander.Term;
 import dev.highlander.Transition;
 import dev.highlander.internal.health.NodeHealth;
 import dev.highlander.internal.health.Reachability;
+import dev.highlander.internal.singleton.report.FailureName;
 import dev.highlander.lock.Holder;
 import dev.highlander.spring.JobReport;
 import dev.highlander.spring.SingletonReport;
@@ -157,7 +158,7 @@ public final class SingletonReports {
                 transition.to().name(),
                 transition.reason().name(),
                 transition.at().toString(),
-                transition.cause().map(Object::toString).orElse(null));
+                transition.cause().map(FailureName::of).orElse(null));
     }
 
     /** Returns the sorted keys of the singletons whose state matches {@code states}. */

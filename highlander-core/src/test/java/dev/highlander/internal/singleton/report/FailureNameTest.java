@@ -7,17 +7,17 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.Test;
 
-class RecentFailuresTest {
+class FailureNameTest {
     @Test
     void the_failure_of_a_future_is_named_by_its_cause_without_the_message() {
         Throwable failure = new ExecutionException(new CompletionException(new IOException("secret")));
 
-        assertThat(RecentFailures.describe(failure)).isEqualTo("java.io.IOException.");
+        assertThat(FailureName.endingSentence(failure)).isEqualTo("java.io.IOException.");
     }
 
     @Test
     void a_wrapper_without_a_cause_is_named_itself() {
-        assertThat(RecentFailures.describe(new ExecutionException("secret", null)))
+        assertThat(FailureName.endingSentence(new ExecutionException("secret", null)))
                 .endsWith("ExecutionException.");
     }
 }
