@@ -3,8 +3,10 @@ package dev.highlander.cli.jobfile;
 import dev.highlander.cli.shell.ProgramCall;
 import dev.highlander.cli.shell.ShellWord;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -12,7 +14,7 @@ import java.util.stream.Stream;
 /**
  * Names a job by its own command alone. All nodes see a key, so a name never has a value or a URL, which may be a secret.
  *
- * <p>Don't change the names: jobs with different names do not exclude each other, so a line would run twice after the next import.
+ * <p>Change a name only to remove a secret: jobs with different names do not exclude each other, so a line would run twice after the next import.
  */
 final class LineName {
     /** Commands that prepare or test, and say nothing of a job's purpose. */
@@ -42,6 +44,11 @@ final class LineName {
     /** A part of a path that reads like a word, unlike a token. */
     private static final Pattern READABLE = Pattern.compile("[A-Z]?[a-z._-]{0,25}\\d{0,4}");
 
+    private static final String EXTENSIONS = "(\\.\\w{1,4}){1,2}$";
+
+    /** All arguments of these programs are values, such as a password for a pipe. */
+    private static final Set<String> PRINTERS = Set.of("echo", "printf", "yes");
+
     /** The program and its first argument, such as {@code artisan-schedule-run}. */
     final String stem;
 
@@ -54,20 +61,47 @@ final class LineName {
         this.program = program;
     }
 
-    /** Splits a script, and blanks its URLs and the values that could pass for paths. */
+    /** Splits a script, and blanks its URLs, the text that it prints, and the values that could pass for paths. */
     static List<ShellWord> publicWords(String script) {
         List<ShellWord> words = new ArrayList<>();
         String before = "";
-        for (ShellWord word : ShellWord.split(script)) {
+        List<ShellWord> all = ShellWord.split(script);
+        Set<ShellWord> printed = printedWords(all);
+        for (ShellWord word : all) {
             String text = word.text().replaceFirst("(?s)^(-[^=]*)=.*", "$1");
             boolean isValue = BEFORE_SECRET.matcher(before).matches()
                     && !OPTION.matcher(text).matches();
             boolean isSecret = isValue || text.contains("://") || text.matches("(?s)-.*/.*");
             boolean isBlanked = isSecret && word.isWord() && !isScript(before, word);
-            words.add(new ShellWord(isBlanked ? "-" : text, word.kind(), word.start(), word.end()));
+            words.add(new ShellWord(
+                    isBlanked || printed.contains(word) ? "-" : text, word.kind(), word.start(), word.end()));
             before = word.text();
         }
         return words;
+    }
+
+    /** Finds the words from a printing program to the end of its command, with those of a substitution, but without a redirection's file. */
+    private static Set<ShellWord> printedWords(List<ShellWord> words) {
+        Set<ShellWord> printed = new HashSet<>();
+        int depth = 0;
+        OptionalInt printsAt = OptionalInt.empty();
+        String before = "";
+        for (ShellWord word : words) {
+            boolean isRedirected = before.matches("[<>]");
+            if (!word.isWord()) {
+                depth += word.text().equals("(") ? 1 : word.text().equals(")") ? -1 : 0;
+                boolean separates = word.text().matches("[|&;\n]") && !isRedirected;
+                if (printsAt.isPresent() && depth < printsAt.getAsInt() + (separates ? 1 : 0)) {
+                    printsAt = OptionalInt.empty();
+                }
+            } else if (printsAt.isPresent() && !isRedirected) {
+                printed.add(word);
+            } else if (!isRedirected && PRINTERS.contains(word.fileName())) {
+                printsAt = OptionalInt.of(depth);
+            }
+            before = word.isWord() ? "" : word.text();
+        }
+        return printed;
     }
 
     private static boolean isScript(String before, ShellWord word) {
@@ -97,7 +131,7 @@ final class LineName {
             return List.of(plain(word));
         }
         return isPath || PATH_START.matcher(word).find()
-                ? Stream.of(word.replaceFirst("(\\.\\w{1,4}){1,2}$", "").split("/", -1))
+                ? Stream.of(word.replaceFirst(EXTENSIONS, "").split("/", -1))
                         .filter(READABLE.asMatchPredicate()
                                 .and(USUAL.asMatchPredicate().negate()))
                         .map(LineName::plain)
@@ -166,7 +200,7 @@ final class LineName {
         return new LineName("job", words, words.size());
     }
 
-    /** A subcommand that follows the program, or else the name in the first absolute path. */
+    /** A subcommand that follows the program, or else the name in the first absolute path, if it reads like a word. */
     private static String argument(List<ShellWord> rest) {
         if (!rest.isEmpty() && rest.get(0).text().matches("[a-z][a-z:_-]{1,24}")) {
             return rest.get(0).text();
@@ -176,6 +210,8 @@ final class LineName {
                 .filter(word -> word.isLiteral() && word.text().startsWith("/"))
                 .map(word -> word.text().replaceAll("/$|.*/(?=.)", ""))
                 .findFirst()
+                .filter(name ->
+                        READABLE.matcher(name.replaceFirst(EXTENSIONS, "")).matches())
                 .orElse("");
     }
 }

@@ -599,6 +599,45 @@ class CrontabImportTest {
                 .containsOnly("sync");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "echo walrus | sudo -S /usr/bin/archive",
+                "/bin/echo 'tame-walrus-lamp' | gpg --passphrase-fd 0 -c /srv/orders.tar",
+                "printf walrus | login",
+                "yes walrus | login",
+                "cd /srv && nice echo -n /walrus/a --walrus | login",
+                "echo $(date; true) 2>&1 /walrus | login",
+                "login < /dev/null; (echo /walrus) | login",
+                "sh -c 'echo walrus | login'",
+                "notify /hooks/T0walrus9x7Qz"
+            })
+    void a_name_has_neither_printed_text_nor_a_token_from_a_path(String command) throws IOException {
+        assertThat(jobs(convert("@daily " + command + "\n@hourly " + command + "\n")))
+                .hasSize(2)
+                .noneMatch(job -> job.key().toString().contains("walrus"));
+    }
+
+    @Test
+    void the_words_around_printed_text_stay_in_a_name() {
+        assertThat(LineName.of("echo up > /srv/heartbeat; sync /srv/shop").whole())
+                .isEqualTo("echo-heartbeat-shop");
+    }
+
+    @Test
+    void an_earlier_name_stays_although_it_has_printed_text() throws IOException {
+        String crontab = "10 2 * * * echo walrus | login\n40 2 * * * echo otter | login\n";
+        String earlier = """
+                jobs:
+                  echo-otter: {shell: echo otter | login, schedule: "40 2 * * *", user: app}
+                  echo-walrus: {shell: echo walrus | login, schedule: "10 2 * * *", user: app}
+                """;
+
+        assertThat(jobs(convert("crontab", "app", crontab, namesFrom(earlier))))
+                .map(job -> job.key().toString())
+                .containsExactly("echo-walrus", "echo-otter");
+    }
+
     @Test
     void lines_that_shared_a_key_get_a_warning() throws IOException {
         CrontabImport imported = convert("@daily highlander run --key k a\n".repeat(3));
