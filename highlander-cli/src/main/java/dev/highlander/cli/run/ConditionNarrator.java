@@ -25,7 +25,7 @@ final class ConditionNarrator {
     synchronized void condition(Condition condition) {
         Problem present = condition.problem().orElse(null);
         wasUnusable |= present != null && condition.phase() != Condition.Phase.READY;
-        if (present != null && !present.equals(problem)) {
+        if (present != null && !repeats(present)) {
             boolean isFirstWait = condition.phase() != Condition.Phase.READY && condition.isReached();
             troubled |= !isFirstWait;
             narrator.warnOrInfo(!isFirstWait, present.toString(), Map.of("code", present.code()));
@@ -41,6 +41,13 @@ final class ConditionNarrator {
             wasUnusable = false;
             problem = null;
         }
+    }
+
+    /** The description is not compared, because it may quote the server's answer, which can name another entry in each attempt. */
+    private boolean repeats(Problem present) {
+        return problem != null
+                && problem.code().equals(present.code())
+                && problem.remedy().equals(present.remedy());
     }
 
     /** Reports the problems that the lock service has beside that of its condition. */
