@@ -19,7 +19,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.highlander.drills.NodeArguments.Mode;
 import dev.highlander.drills.fault.Fault;
 import dev.highlander.drills.judge.BoundsKept;
-import dev.highlander.drills.judge.Judge;
 import dev.highlander.drills.judge.Report;
 import dev.highlander.drills.judge.Verdict;
 import dev.highlander.drills.site.Servers;
@@ -90,7 +89,7 @@ class DrillIT {
 
         Verdict verdict = run("Faults on " + what, DrillNode.class, mode, faults);
 
-        Drills.assertNeverTwo(mode == Mode.TASK ? withoutThaws(verdict) : verdict, faults);
+        Drills.assertNeverTwo(mode == Mode.TASK ? verdict.withoutThaws() : verdict, faults);
         BoundsKept kept = BoundsKept.of(verdict, PostgresLocks.guarantee(DatabaseUrl.parse(URL), LEASE));
         System.out.println(kept);
         assertThat(kept.checked()).contains(Mishap.CRASH, Mishap.HANG, Mishap.PARTITION);
@@ -98,21 +97,6 @@ class DrillIT {
             assertThat(kept.broken(longestPoll())).isEmpty();
         }
         return verdict;
-    }
-
-    /** Checks that each overlap is a short one after a thaw, and leaves it out with its lines. */
-    private static Verdict withoutThaws(Verdict verdict) {
-        assertThat(verdict.overlapsAfter(FREEZE_NODE))
-                .as("only a freeze leads to an overlap")
-                .hasSameSizeAs(verdict.overlaps())
-                .allMatch(nanos -> nanos < Judge.STRAY);
-        var stale = verdict.stale().stream()
-                .filter(line -> verdict.overlaps().stream()
-                        .noneMatch(overlap ->
-                                overlap.from() <= line.at() && line.at() <= overlap.from() + overlap.nanos()))
-                .toList();
-        return new Verdict(
-                verdict.bodies(), List.of(), verdict.strays(), stale, verdict.outOfOrder(), verdict.takeovers());
     }
 
     /** The server that granted is gone for good, and in half of the promotions with all of the last term. */

@@ -217,7 +217,8 @@ public record AgentVerdict(
                 List.of(),
                 each.stream().flatMap(one -> one.stale().stream()).toList(),
                 each.stream().flatMap(one -> one.outOfOrder().stream()).toList(),
-                each.stream().flatMap(one -> one.takeovers().stream()).toList());
+                each.stream().flatMap(one -> one.takeovers().stream()).toList(),
+                List.of());
     }
 
     /** The number of scheduled runs that such a fault has met on its node. */

@@ -50,7 +50,13 @@ public final class CommandVerdict {
             }
             // Tokens do not fence there.
             verdict = new Verdict(
-                    verdict.bodies(), overlaps, verdict.strays(), List.of(), List.of(), verdict.takeovers());
+                    verdict.bodies(),
+                    overlaps,
+                    verdict.strays(),
+                    List.of(),
+                    List.of(),
+                    verdict.takeovers(),
+                    verdict.thaws());
         }
         return new CommandVerdict(verdict, afterThaw, afterHeal, load);
     }

@@ -86,7 +86,9 @@ public final class Judge {
 
     private Verdict verdict() {
         bodies.forEach(body -> active.put(body, activity(body)));
-        return new Verdict(bodies.size(), overlaps(), strays, staleLines(), outOfOrder(), takeovers());
+        List<Marker> thaws =
+                markers.stream().filter(m -> m.what() == Marker.What.RESUMED).toList();
+        return new Verdict(bodies.size(), overlaps(), strays, staleLines(), outOfOrder(), takeovers(), thaws);
     }
 
     /** When a body could do something, less what is tolerated. */

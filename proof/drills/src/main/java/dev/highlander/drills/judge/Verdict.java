@@ -13,6 +13,7 @@ import java.util.stream.LongStream;
  * @param stale the other lines written under a smaller token than one already begun
  * @param outOfOrder the bodies whose token was not greater than all before, each described
  * @param takeovers what each fault led to, in order
+ * @param thaws when each frozen process was resumed
  */
 public record Verdict(
         int bodies,
@@ -20,7 +21,8 @@ public record Verdict(
         List<Line> strays,
         List<Line> stale,
         List<String> outOfOrder,
-        List<Takeover> takeovers) {
+        List<Takeover> takeovers,
+        List<Marker> thaws) {
 
     public Verdict {
         overlaps = List.copyOf(overlaps);
@@ -28,6 +30,27 @@ public record Verdict(
         stale = List.copyOf(stale);
         outOfOrder = List.copyOf(outOfOrder);
         takeovers = List.copyOf(takeovers);
+        thaws = List.copyOf(thaws);
+    }
+
+    /** Leaves out each overlap that ends within {@link Judge#STRAY} of the thaw of its older body, and the stale lines during it. */
+    public Verdict withoutThaws() {
+        List<Overlap> excused = overlaps.stream().filter(this::followsThaw).toList();
+        List<Overlap> others =
+                overlaps.stream().filter(overlap -> !followsThaw(overlap)).toList();
+        List<Line> unexcused = stale.stream()
+                .filter(line -> excused.stream()
+                        .noneMatch(overlap ->
+                                overlap.from() <= line.at() && line.at() <= overlap.from() + overlap.nanos()))
+                .toList();
+        return new Verdict(bodies, others, strays, unexcused, outOfOrder, takeovers, thaws);
+    }
+
+    private boolean followsThaw(Overlap overlap) {
+        return thaws.stream()
+                .anyMatch(thaw -> thaw.process().equals(overlap.one())
+                        && thaw.at() <= overlap.from()
+                        && overlap.from() + overlap.nanos() < thaw.at() + Judge.STRAY);
     }
 
     /** Whether there were never two, nor anything that a fenced resource would have had to refuse. */

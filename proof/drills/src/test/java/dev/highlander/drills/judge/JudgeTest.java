@@ -10,6 +10,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Stories told by hand; times in milliseconds. */
 class JudgeTest {
@@ -145,6 +147,22 @@ class JudgeTest {
         assertThat(verdict.strays()).isEmpty();
         assertThat(verdict.stale()).hasSize(2);
         assertThat(verdict.overlaps()).containsExactly(new Overlap("a", "b", millis(505), millis(9)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"500, 505, true", "500, 545, false", "500, 700, false", "400, 505, false"})
+    void a_short_overlap_is_excused_only_right_after_the_thaw_of_its_older_body(long thaw, long at, boolean isGood) {
+        running("a", 1, 0, 100);
+        marker(101, What.FROZEN, "a");
+        body("b", 2, 300, 900);
+        marker(thaw, What.RESUMED, "a");
+        marker(500, What.RESUMED, "c");
+        line("a", at, Line.Kind.RUN, 1);
+        line("a", at + 5, Line.Kind.RUN, 1);
+        line("a", at + 9, Line.Kind.STOP, 1);
+
+        assertThat(judge().good()).isFalse();
+        assertThat(judge().withoutThaws().good()).isEqualTo(isGood);
     }
 
     @Test

@@ -21,7 +21,8 @@ class ReportTest {
                         takeover(Fault.SIGKILL, 1000, true, 50, 20),
                         takeover(Fault.SIGKILL, 2000, true, 150, 30),
                         takeover(Fault.SIGTERM, 4000, true, 2, 1),
-                        takeover(Fault.SIGTERM, 5000, false, 900, 900)));
+                        takeover(Fault.SIGTERM, 5000, false, 900, 900)),
+                List.of());
 
         String report = Report.of("Drill", verdict);
 
@@ -35,7 +36,7 @@ class ReportTest {
     @Test
     void a_fault_that_the_child_survived_has_no_takeover() {
         Takeover survived = new Takeover(Fault.FREEZE_SHORT, 0, "a", true, OptionalLong.empty(), OptionalLong.empty());
-        Verdict verdict = new Verdict(1, List.of(), List.of(), List.of(), List.of(), List.of(survived));
+        Verdict verdict = new Verdict(1, List.of(), List.of(), List.of(), List.of(), List.of(survived), List.of());
 
         assertThat(Report.of("Drill", verdict))
                 .contains("| node frozen for half a lease | 1 | 0 | – | – | – | – | – | 0 | 0 |");
