@@ -1,5 +1,7 @@
 package dev.highlander.internal.shared;
 
+import java.util.List;
+
 /**
  * The SQL by which both lock services on Postgres keep their reads away from replicas. A replica that lags behind would show a reserved key
  * as free, or a tick that has begun as still due.
@@ -21,6 +23,9 @@ public final class PostgresPrimary {
      */
     public static final String OR_FAIL =
             " offset (select case when pg_catalog.pg_is_in_recovery() then 0 * pg_catalog.txid_current() end)";
+
+    /** The functions of {@link #OR_FAIL}. Everybody may execute them, unless an administrator has revoked that. */
+    public static final List<String> FUNCTIONS = List.of("pg_is_in_recovery", "txid_current");
 
     private PostgresPrimary() {}
 

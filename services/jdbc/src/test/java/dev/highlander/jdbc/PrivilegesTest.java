@@ -120,6 +120,29 @@ final class PrivilegesTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"txid_current", "pg_is_in_recovery"})
+    @Tag("thorough")
+    void the_remedy_for_a_revoked_function_of_postgres_is_its_grant(String function) throws Exception {
+        PostgresServer server = PostgresServer.shared(18);
+        String name = server.newDatabase();
+        String url = server.url(name);
+        Administrator.execute(
+                url,
+                "create role of_" + name + " login password 'x'",
+                "grant create on schema public to of_" + name,
+                "revoke execute on function " + function + " from public");
+        try (JdbcLocks locks = JdbcLocks.connect(url + "&password=x&user=of_" + name)) {
+            Nodes.awaitCondition(locks, Condition::isReached);
+            assertThatThrownBy(() -> locks.jobRecords().readAll()).hasMessageContaining(function);
+
+            String remedy = locks.jobRecords().absence().orElseThrow().remedy();
+
+            Administrator.execute(url, remedy.split("\"", -1)[1]);
+            assertThat(locks.jobRecords().readAll()).isEmpty();
+        }
+    }
+
     @Test
     @Tag("thorough")
     void a_table_that_is_not_created_for_another_reason_than_rights_names_that_reason() throws Exception {

@@ -190,10 +190,10 @@ final class LogLines {
     static Optional<Line> reservation(String node, ReservationStatus status, Duration wait, boolean isForStop) {
         String detail = status.detail();
         String work = isForStop ? "copy" : "run";
-        String unreserved = (isForStop
-                        ? "its outageGrace has no effect, so an outage"
-                        : "an outage of the lock service would stop this run and")
-                + " could halt the JVM, because its key can't be reserved. ";
+        String unreserved = isForStop
+                ? "its outageGrace has no effect, so an outage could halt the JVM, because its key can't be reserved. "
+                : "its key can't be reserved, so if a run is in progress during an outage of the lock service, it is stopped and"
+                        + " could halt the JVM. ";
         String text = switch (status.kind()) {
             case NONE, RESERVED -> null;
             case WAITS ->

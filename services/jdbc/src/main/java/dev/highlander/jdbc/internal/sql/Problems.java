@@ -1,5 +1,6 @@
 package dev.highlander.jdbc.internal.sql;
 
+import dev.highlander.internal.shared.PostgresPrimary;
 import dev.highlander.jdbc.internal.protocol.Server;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.time.DurationText;
@@ -95,8 +96,10 @@ public final class Problems {
                 new Problem(
                         "STATEMENT_REFUSED",
                         database + " refuses a statement" + said,
-                        "Grant this user " + GRANTS + ". If a table is missing, create it as " + PRINTER
-                                + " prints it.");
+                        isOfRevokedFunction(e)
+                                ? grantOfFunctions("NAME_OF_THIS_USER")
+                                : "Grant this user " + GRANTS + ". If a table is missing, create it as " + PRINTER
+                                        + " prints it.");
             case UNREACHABLE ->
                 new Problem("UNREACHABLE", database + " is unreachable" + said, "Start it, or correct the URL.");
             case UNDONE, DUPLICATE, OTHER ->
@@ -105,6 +108,16 @@ public final class Problems {
                         database + " or its driver reports an error" + said,
                         "Look for the cause in the log of the database.");
         };
+    }
+
+    /** Postgres gives a denied function the same SQLSTATE as a denied table, but names it in every language. */
+    static boolean isOfRevokedFunction(Throwable e) {
+        return PostgresPrimary.FUNCTIONS.stream().anyMatch(text(e)::contains);
+    }
+
+    static String grantOfFunctions(String user) {
+        return "Execute \"grant execute on function " + String.join(", ", PostgresPrimary.FUNCTIONS) + " to " + user
+                + "\".";
     }
 
     static Problem replica(String where, boolean isReplica) {

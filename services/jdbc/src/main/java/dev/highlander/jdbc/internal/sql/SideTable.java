@@ -59,6 +59,10 @@ enum SideTable {
             return new RefusedException(new Problem("LOCKED", what, remedy), e);
         }
         Errors.rethrowUnlessRefused(e);
+        if (Problems.isOfRevokedFunction(e)) {
+            String what = "A function is denied that this node needs to read the table " + description + said;
+            return new RefusedException(new Problem(deniedCode, what, Problems.grantOfFunctions(statements.user())), e);
+        }
         if (!statements.hasUser()) {
             String remedy = "Execute \"" + create(statements) + "\".";
             return new RefusedException(

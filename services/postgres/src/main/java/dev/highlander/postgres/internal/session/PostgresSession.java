@@ -121,6 +121,8 @@ public final class PostgresSession implements Runnable {
     private boolean distrustsPooler;
     /** The time at which the connection was lost. It is cleared when a later session has lasted for a lease. */
     private OptionalLong outageSince = OptionalLong.empty();
+    /** Whether a return has been logged, and no session has lasted for a lease since. */
+    private boolean hasLoggedReturn;
 
     /** A query that no lock depends on. */
     private interface Errand<T> {
@@ -581,6 +583,9 @@ public final class PostgresSession implements Runnable {
                 lastLogged = null;
                 outageSince = OptionalLong.empty();
                 LOG.log(System.Logger.Level.INFO, "node " + node.name() + ": connected to " + connector.where());
+            } else if (!hasLoggedReturn) {
+                hasLoggedReturn = true;
+                logReturn();
             }
             obstacle.connected(connectedAt);
             rehearse();
@@ -779,17 +784,23 @@ public final class PostgresSession implements Runnable {
     /** Runs after each good check. The first checks prove little, because each session may end soon after them. */
     private void confirmed() {
         if (time.nanos() - connectedAt >= lease.nanos()) {
-            if (outageSince.isPresent()) {
-                Duration outage = Duration.ofNanos(connectedAt - outageSince.getAsLong());
-                LOG.log(
-                        System.Logger.Level.INFO,
-                        "node " + node.name() + ": connected again to " + connector.where() + ", after an outage of "
-                                + DurationText.of(outage));
-                outageSince = OptionalLong.empty();
-            }
-            lastLogged = null; // after a good session, the same problem is logged again
+            logReturn();
+            hasLoggedReturn = false;
             retry = Intervals.FIRST_RETRY_NANOS;
         }
+    }
+
+    /** The first return is logged at once. If sessions keep ending, the next one is logged only when it has lasted, which keeps the log short. */
+    private void logReturn() {
+        if (outageSince.isPresent()) {
+            Duration outage = Duration.ofNanos(connectedAt - outageSince.getAsLong());
+            LOG.log(
+                    System.Logger.Level.INFO,
+                    "node " + node.name() + ": connected again to " + connector.where() + ", after an outage of "
+                            + DurationText.of(outage));
+            outageSince = OptionalLong.empty();
+        }
+        lastLogged = null; // the same problem is now logged again
     }
 
     /** Ends the session. The socket is closed first, so that the server frees the locks. Then the claimants are notified. */

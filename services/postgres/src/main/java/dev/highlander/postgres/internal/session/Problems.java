@@ -241,12 +241,7 @@ public final class Problems {
                         "Raise max_connections, or the role's CONNECTION LIMIT; each node needs one connection, and a second for jobs.");
             case "53200" -> isAbout(e, "Lock") ? lockTableFull(said) : outOfMemory(said);
             case "54000" -> isAbout(e, "Notify") ? queueFull(said) : wraparound(said);
-            case "55000" ->
-                new Problem(
-                        "FUNCTION_REFUSED",
-                        "Postgres at " + where + " refuses a function that Highlander needs: " + said,
-                        "On Aurora, set rds.logical_replication=1 in the cluster's parameter group and restart it. Elsewhere,"
-                                + " see the server's log.");
+            case "55000" -> isOfClosedDatabase(e) ? closedDatabase(where, said) : functionRefused(where, said);
             case "55P03" -> LedgerProblems.locked(said);
             // The driver tells the server which zone the JVM is in.
             case "22023" ->
@@ -306,6 +301,21 @@ public final class Problems {
                 "Check host, port and network; nodes keep trying.");
     }
 
+    private static Problem closedDatabase(String where, String said) {
+        return new Problem(
+                "CONNECTION_REFUSED",
+                "The database at " + where + " accepts no connections: " + said,
+                "Execute \"alter database NAME allow_connections true\" in another database, or correct the name in the URL.");
+    }
+
+    private static Problem functionRefused(String where, String said) {
+        return new Problem(
+                "FUNCTION_REFUSED",
+                "Postgres at " + where + " refuses a function that Highlander needs: " + said,
+                "On Aurora, set rds.logical_replication=1 in the cluster's parameter group and restart it. Elsewhere,"
+                        + " see the server's log.");
+    }
+
     private static Problem serverError(String state, String where, String said) {
         return new Problem(
                 "SERVER_ERROR",
@@ -351,6 +361,11 @@ public final class Problems {
         return message == null
                 || message.getRoutine() == null
                 || message.getRoutine().contains(word);
+    }
+
+    private static boolean isOfClosedDatabase(SQLException e) {
+        ServerErrorMessage message = serverMessage(e);
+        return message != null && "CheckMyDatabase".equals(message.getRoutine());
     }
 
     private static @Nullable ServerErrorMessage serverMessage(SQLException e) {

@@ -114,6 +114,17 @@ final class HostedServerTest {
         assertThat(problem.remedy()).contains("rds.logical_replication=1");
     }
 
+    /** The server reports this with the same SQLSTATE as a refused function. */
+    @Test
+    void a_database_that_allows_no_connections_gets_its_own_remedy() throws Exception {
+        nodes.execute("alter database " + name + " allow_connections false");
+
+        Problem problem = problemOf(nodes.builder("a"));
+
+        assertThat(problem.code()).isEqualTo("CONNECTION_REFUSED");
+        assertThat(problem.remedy()).contains("allow_connections true");
+    }
+
     /** Else its tokens would be lower than those of other roles. */
     @Test
     void a_role_that_may_not_ask_for_the_timeline_is_told_so() throws Exception {
