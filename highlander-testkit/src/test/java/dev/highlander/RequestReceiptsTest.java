@@ -5,12 +5,18 @@ import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import dev.highlander.Receipt.Outcome;
 import dev.highlander.internal.shared.SharedRecord;
+import dev.highlander.job.JobSpec;
+import dev.highlander.job.JobStatus;
+import dev.highlander.job.Schedule;
 import dev.highlander.lock.LocalLocks;
 import dev.highlander.lock.Node;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.Shutdown;
 import java.time.Duration;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
@@ -46,6 +52,29 @@ class RequestReceiptsTest extends NodesOfOneMachine {
         assertThat(web.status().standstills()).isEmpty();
         assertThat(web.request(Request.drain("web1").force()).succeeded()).isTrue();
         assertThat(web.status().standstills()).extracting(Standstill::name).containsExactly("web1");
+    }
+
+    @Test
+    @Execution(CONCURRENT)
+    void the_old_record_of_a_renamed_job_can_be_forgotten_while_the_job_runs() throws Exception {
+        Highlander web = node("web-1");
+        Schedule often = Schedule.fixedRate(Duration.ofMillis(100));
+        Semaphore runs = new Semaphore(0);
+        try (Singleton before = web.start(web.jobs("digest", JobSpec.of("run", often, run -> runs.release())))) {
+            assertThat(before.awaitRunning(TIMEOUT)).isTrue();
+            assertThat(runs.tryAcquire(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        }
+        runs.drainPermits();
+        web.start(web.jobs("digest", JobSpec.of("send", often, run -> runs.release())));
+        assertThat(runs.tryAcquire(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+
+        Awaitility.await() // a busy node may miss the question
+                .atMost(TIMEOUT)
+                .until(() -> web.request(Request.forget("digest", "run")).succeeded());
+
+        runs.drainPermits();
+        assertThat(runs.tryAcquire(2, TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(web.history()).extracting(JobStatus::name).containsExactly("send");
     }
 
     @Test

@@ -27,7 +27,7 @@ final class DrainCommand extends StandstillCommand.OfNode {
     @Option(
             names = "--now",
             order = 2,
-            description = "Stop an agent's running jobs at once, instead of letting them finish.")
+            description = "Do not let running jobs finish. An agent stops them at once, and Java after their grace.")
     private boolean now;
 
     DrainCommand() {

@@ -9,6 +9,7 @@ import dev.highlander.internal.access.DatabaseAccess;
 import dev.highlander.internal.job.record.LastOutput;
 import dev.highlander.internal.job.request.History;
 import dev.highlander.internal.job.request.Requests;
+import dev.highlander.internal.request.DrainNowRequest;
 import dev.highlander.internal.request.KeyList;
 import dev.highlander.internal.status.StatusReader;
 import dev.highlander.internal.verdict.NamespaceReader;
@@ -149,7 +150,7 @@ public final class LockServiceClient {
         });
     }
 
-    /** Sends an operator's request, and waits for its effect. A drain that {@code hurries} also stops the scheduled runs of agents. */
+    /** Sends an operator's request, and waits for its effect. A drain that {@code hurries} does not wait for the runs of jobs. */
     public Receipt request(Request request, String asker, boolean hurries) {
         return ask(access -> Requests.send(
                 request,

@@ -1,6 +1,7 @@
 package dev.highlander.internal.job;
 
 import dev.highlander.NotHeldException;
+import dev.highlander.Request;
 import dev.highlander.internal.job.record.FailedRuns;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.schedule.InstanceDelay;
@@ -44,13 +45,13 @@ public final class JobLog {
         TypedLog.log(LOG, level, new TypedLog.OfJob(job, text), cause);
     }
 
-    static void warnOfShortLimit(String job, JobSpec spec) {
-        spec.timeLimit()
-                .filter(limit -> limit.toSeconds() == 0)
-                .ifPresent(limit -> warn(
-                        job,
-                        "has a time limit of only " + DurationText.of(limit)
-                                + ". If you meant seconds or minutes, add the unit, as in 30s or 30m."));
+    static void renamed(String job, String formerName, Request forget) {
+        log(
+                Level.INFO,
+                job,
+                "goes on from the saved state of the job " + formerName
+                        + ", which had the same key and schedule. It keeps that record current for a rollback, until you remove it with: highlander "
+                        + forget);
     }
 
     static void begins(String job, RunRecord run, Instant termBegan) {

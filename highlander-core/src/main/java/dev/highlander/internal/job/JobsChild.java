@@ -2,6 +2,7 @@ package dev.highlander.internal.job;
 
 import dev.highlander.Term;
 import dev.highlander.internal.job.schedule.Turn;
+import dev.highlander.internal.request.WindDown;
 import dev.highlander.internal.reservation.Reserver;
 import dev.highlander.internal.supervisor.JvmExit;
 import dev.highlander.internal.supervisor.StopHooks;
@@ -23,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import javax.annotation.concurrent.GuardedBy;
 import org.jspecify.annotations.Nullable;
 
@@ -77,6 +79,7 @@ final class JobsChild implements Child, OwnedThreads.Marking {
     private Agenda.Timer timeout = NO_TIMER;
     private @Nullable Runnable stepDown;
     private boolean isLeaving;
+    private @Nullable RunsBeforeHandover handover;
 
     private JobsChild(List<OpenJob> jobs, Term term, Time time) {
         this.jobs = jobs;
@@ -103,6 +106,9 @@ final class JobsChild implements Child, OwnedThreads.Marking {
 
     /** Lets the jobs of a group act, the one that has waited longest first. Call this on the agenda after each event. */
     void step(List<JobRunner> group) {
+        if (handover != null) {
+            handover.step();
+        }
         leaveIfIdle();
         renewIfIdle();
         try {
@@ -124,6 +130,17 @@ final class JobsChild implements Child, OwnedThreads.Marking {
         } else if (timeout == NO_TIMER) {
             timeout = agenda.at(Time.plus(time.nanos(), RECORD_TIMEOUT_NANOS), this::endIfIdle);
         }
+    }
+
+    /** Lets the open runs finish before a handover, and tells {@code plans} how far that has come. Null takes it back. */
+    void windDown(@Nullable Consumer<WindDown.Plan> plans) {
+        handover = plans == null ? null : new RunsBeforeHandover(runners, plans);
+        agenda.execute(() -> runners.forEach(JobRunner::wake));
+    }
+
+    /** Whether a handover keeps further runs from beginning. */
+    boolean holdsRunsBack() {
+        return handover != null && handover.holdsRunsBack();
     }
 
     /** Begins no more runs and calls {@code stepDown}, as soon as a job keeps failing and none has work. Null takes that back. */
@@ -265,7 +282,7 @@ final class JobsChild implements Child, OwnedThreads.Marking {
         } else {
             present.forEach(run -> run.graceBegins(why));
             present.forEach(JobsChild::leaveIfExiting);
-            agenda.execute(() -> runners.forEach(JobRunner::stop));
+            agenda.execute(() -> runners.forEach(JobRunner::wake));
         }
     }
 

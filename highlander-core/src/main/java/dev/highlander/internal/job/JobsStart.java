@@ -2,9 +2,11 @@ package dev.highlander.internal.job;
 
 import dev.highlander.Term;
 import dev.highlander.TermStart;
+import dev.highlander.internal.supervisor.WorkKind;
 import dev.highlander.job.JobSpec;
 import dev.highlander.lock.Key;
 import dev.highlander.supervisor.Child;
+import dev.highlander.supervisor.Shutdown;
 import dev.highlander.time.Time;
 import java.util.HashSet;
 import java.util.List;
@@ -14,8 +16,9 @@ import java.util.Set;
  * The recipe of a singleton that runs jobs.
  *
  * @param open the same jobs on one node; empty until a singleton is opened with this recipe
+ * @param defaultGrace the object that stands for "no grace was set". With it, a handover lets the open runs finish
  */
-public record JobsStart(List<JobSpec> specs, List<OpenJob> open) implements TermStart {
+public record JobsStart(List<JobSpec> specs, List<OpenJob> open, Shutdown defaultGrace) implements TermStart {
     public static JobsStart of(List<JobSpec> specs) {
         Set<String> names = new HashSet<>();
         for (JobSpec each : specs) {
@@ -24,7 +27,7 @@ public record JobsStart(List<JobSpec> specs, List<OpenJob> open) implements Term
                         "Two jobs of one key are called " + each.name() + ". Give each a name of its own.");
             }
         }
-        return new JobsStart(List.copyOf(specs), List.of());
+        return new JobsStart(List.copyOf(specs), List.of(), WorkKind.JOB.grace);
     }
 
     @Override

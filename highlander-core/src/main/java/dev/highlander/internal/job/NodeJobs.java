@@ -62,7 +62,8 @@ public final class NodeJobs {
         List<OpenJob> jobs;
         try {
             jobs = recipe.specs().stream()
-                    .map(spec -> new OpenJob(present.storage, key, spec, settings))
+                    .map(spec -> new OpenJob(
+                            present.storage, key, spec, settings, recipe.specs().size() == 1))
                     .toList();
         } catch (RuntimeException e) { // a calendar of the user's has failed
             if (watch == null) {
@@ -71,12 +72,11 @@ public final class NodeJobs {
             throw e;
         }
         watch = present;
-        jobs.forEach(job -> JobLog.warnOfShortLimit(job.label(), job.spec()));
         jobs.forEach(
                 job -> byId.computeIfAbsent(job.id(), any -> new ArrayList<>()).add(job));
         listOpen();
         present.agenda.execute(() -> present.opened(jobs));
-        return new JobsStart(recipe.specs(), jobs);
+        return new JobsStart(recipe.specs(), jobs, recipe.defaultGrace());
     }
 
     /** Forgets the jobs of a singleton that has ended. */

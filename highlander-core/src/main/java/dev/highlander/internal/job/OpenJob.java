@@ -13,6 +13,7 @@ import dev.highlander.internal.job.schedule.JobTerm;
 import dev.highlander.internal.job.schedule.JobTerm.Pause;
 import dev.highlander.internal.job.schedule.ManualRunAnswer;
 import dev.highlander.internal.job.schedule.Outlast;
+import dev.highlander.internal.request.WindDown;
 import dev.highlander.internal.shared.SharedRecord;
 import dev.highlander.internal.supervisor.JvmExit;
 import dev.highlander.internal.supervisor.WorkKind;
@@ -58,6 +59,7 @@ public final class OpenJob {
     private final JobSpec spec;
     private final String id;
     private final Settings settings;
+    private final boolean isAlone;
     private final long openedNanos;
     private final JobNotifier notifier;
     private final LeftOutTicks leftOut;
@@ -90,6 +92,9 @@ public final class OpenJob {
     private volatile @Nullable Failure failure;
 
     private volatile Pause pause = Pause.NONE;
+    /** Present while the job is switched off. It completes when no run is open. */
+    private volatile @Nullable CompletableFuture<Void> switchedOff;
+
     private volatile Runnable onFailure = () -> {};
     private volatile Runnable renewal = () -> {};
 
@@ -109,7 +114,8 @@ public final class OpenJob {
             Optional<Duration> outlast,
             Supplier<Optional<Standstill>> standstill) {}
 
-    OpenJob(JobStorage storage, Key key, JobSpec spec, Settings settings) {
+    OpenJob(JobStorage storage, Key key, JobSpec spec, Settings settings, boolean isAlone) {
+        this.isAlone = isAlone;
         this.storage = storage;
         this.key = key;
         this.spec = spec;
@@ -142,6 +148,11 @@ public final class OpenJob {
 
     public String label() {
         return JobRecord.label(key, spec.name());
+    }
+
+    /** Whether this job may be an earlier one under a new name. An agent's job is named like its key, so it can't. */
+    boolean mayBeRenamed() {
+        return isAlone && settings.file.isEmpty();
     }
 
     public boolean obeysOnlyStored() {
@@ -199,6 +210,33 @@ public final class OpenJob {
     /** Calls {@link JobsChild#leaveWhenIdle} for the present term of this job's key. */
     public void leaveWhenIdle(@Nullable Runnable stepDown) {
         storage.agenda().execute(() -> Optional.ofNullable(runner).ifPresent(here -> here.leaveWhenIdle(stepDown)));
+    }
+
+    /** Calls {@link JobsChild#windDown} for the present term of this job's key. If that term has ended, no plan follows. */
+    public void windDown(@Nullable Consumer<WindDown.Plan> plans) {
+        storage.agenda().execute(() -> Optional.ofNullable(runner).ifPresent(here -> here.windDown(plans)));
+    }
+
+    /** Begins no more runs on this node, and leaves their ticks due. The result completes when no run is open here. */
+    public CompletableFuture<Void> switchOff() {
+        CompletableFuture<Void> idle = new CompletableFuture<>();
+        switchedOff = idle;
+        storage.agenda().execute(() -> Optional.ofNullable(runner).ifPresentOrElse(JobRunner::wake, this::hasNoRun));
+        return idle;
+    }
+
+    /** Undoes {@link #switchOff}. */
+    public void switchOn() {
+        switchedOff = null;
+        storage.agenda().execute(() -> Optional.ofNullable(runner).ifPresent(JobRunner::wake));
+    }
+
+    boolean isSwitchedOff() {
+        return switchedOff != null;
+    }
+
+    void hasNoRun() {
+        Optional.ofNullable(switchedOff).ifPresent(idle -> idle.complete(null));
     }
 
     /** The beginning of the run that is open on this node. */

@@ -69,8 +69,11 @@ public interface LocalSingleton {
 
     void hear(MoveMessage.Had message);
 
-    /** Stops the child, and leaves the key to any other node for {@code nanos}. */
-    void stepDown(long nanos);
+    /** Stops the child, and leaves the key to any other node for {@code nanos}. Like a move, this may first wait for runs. */
+    void leave(long nanos);
+
+    /** Ends a drain's wait for runs. Has no effect unless this node is drained. */
+    void hurry();
 
     /** Checks again whether the singleton may run here, because a standstill has begun or ended. */
     void standstillsChanged();

@@ -6,11 +6,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Decides when a {@code SameMachineGroup} gives up its shared key after a request. There are no threads, no I/O and no clock.
+ * Decides when jobs give up the key that they share after a request. They are a {@code SameMachineGroup}, or the jobs of one singleton.
+ * There are no threads, no I/O and no clock.
  *
  * <ol>
  *   <li>It waits for the runs that were open at the request. The other jobs go on, unless the request is a pause.
- *   <li>It begins no more runs, and waits until all jobs have released their keys.
+ *   <li>It begins no more runs, and waits until all runs have ended, and the jobs of a group have released their own keys.
  *   <li>Only then does the request reach the {@code SingletonMachine} of the shared key.
  * </ol>
  *

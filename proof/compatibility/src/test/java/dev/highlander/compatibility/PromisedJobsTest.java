@@ -12,6 +12,7 @@ import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.record.JobRecord.Ending;
 import dev.highlander.internal.job.record.KeyRecords;
 import dev.highlander.internal.job.record.LastOutput;
+import dev.highlander.internal.job.record.RecordChain;
 import dev.highlander.internal.request.Requester;
 import dev.highlander.internal.reservation.Reservation;
 import dev.highlander.internal.reservation.WaitTally;
@@ -146,6 +147,20 @@ class PromisedJobsTest {
 
             lines.addAll(lines(store.readAll()));
             Promises.in("agent-marks.txt").areExactly(lines);
+        }
+    }
+
+    @Test
+    void versions_read_the_records_of_each_others_renamed_jobs() throws Exception {
+        JobRecord record = sample(Ending.PAUSED, new Outcome[0]);
+        try (Locks files = LocalLocks.open(directory)) {
+            JobRecords store = files.jobRecords();
+            store.replace(record.id(), "", record.content());
+
+            var unused = RecordChain.read(store, record.key(), "renamed", () -> Optional.of(record.id()), id -> false)
+                    .write(store, record, "", new Stamp(7, 3, "0a1b2c3d"));
+
+            Promises.in("renamed-jobs.txt").areExactly(lines(store.readAll()));
         }
     }
 

@@ -131,6 +131,10 @@ public record JobRecord(
         return idOf(key, name);
     }
 
+    public JobRecord withName(String next) {
+        return new JobRecord(key, next, schedule, term, ending, due, retryAt, lastSuccess, owed, history, waited);
+    }
+
     public JobRecord withDue(long tick) {
         return new JobRecord(key, name, schedule, term, ending, tick, retryAt, lastSuccess, owed, history);
     }

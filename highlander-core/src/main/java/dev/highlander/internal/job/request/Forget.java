@@ -17,6 +17,7 @@ import dev.highlander.internal.job.record.AgentRecords;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.record.KeyRecords;
 import dev.highlander.internal.job.record.LastOutput;
+import dev.highlander.internal.job.record.RecordChain;
 import dev.highlander.internal.request.DirectorySnapshot;
 import dev.highlander.internal.request.MoveMessage;
 import dev.highlander.internal.request.MoveMessage.Contenders;
@@ -42,11 +43,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.UUID;
 
 /**
  * Removes the stored records of jobs that no running node has. The records are read before the nodes are asked, and are removed only if
- * they are unchanged. So a job that has started meanwhile keeps its record.
+ * they are unchanged. So a job that has started meanwhile keeps its record. Only the old record of a renamed job is removed
+ * although it changes.
  *
  * <p>A request for a whole key also retires its last term and its dead agents. A store deletes the entry of a free key, which
  * the next holder takes for a lost one. Otherwise only {@link KeyRecords} change, which no lock service reads.
@@ -62,6 +65,8 @@ import java.util.UUID;
  * </ul>
  */
 public final class Forget {
+    private static final int TRIES_BESIDE_A_WRITER = 5;
+
     private final Key key;
     private final Access access;
     /** A node that has the job, by the id of its record. */
@@ -72,6 +77,9 @@ public final class Forget {
     private List<String> contenders = List.of();
 
     private Map<String, String> keyRecords = Map.of();
+
+    /** The ids of the records that renamed jobs keep current, although no node may have a job of their name. */
+    private Set<String> formerNames = Set.of();
 
     private Forget(Key key, Access access) {
         this.key = key;
@@ -89,6 +97,7 @@ public final class Forget {
 
     private Receipt carryOut(Optional<String> name) throws InterruptedException {
         Map<String, String> texts = access.withJobRecords(Forget::readAll);
+        formerNames = RecordChain.formerIn(texts.values());
         List<JobRecord> ofKey = JobRecord.allIn(texts).stream()
                 .filter(record -> RunRequestHandler.isSame(record.key(), key))
                 .toList();
@@ -153,6 +162,10 @@ public final class Forget {
 
     private boolean remove(JobRecords store, JobRecord record, String text) {
         boolean isRemoved = store.replace(record.id(), text, "");
+        for (int tries = 0; !isRemoved && formerNames.contains(record.id()) && tries < TRIES_BESIDE_A_WRITER; tries++) {
+            String present = store.read(List.of(record.id())).get(record.id());
+            isRemoved = present == null || store.replace(record.id(), present, "");
+        }
         if (isRemoved && store instanceof KeyShelf shelf) {
             new KeyRecords(shelf, keyRecords).removeAcknowledgement(record);
         }
@@ -267,6 +280,7 @@ public final class Forget {
                 .flatMap(entry -> entry.holder().stream())
                 .forEach(holder -> records.stream()
                         .filter(record -> holder.token().equals(OptionalLong.of(record.term())))
+                        .filter(record -> !formerNames.contains(record.id()))
                         .forEach(record -> users.put(record.id(), holder.node())));
         String call = UUID.randomUUID().toString();
         List<String> question = new ArrayList<>(MoveMessage.write(List.of(new Contenders(key.normal()))));

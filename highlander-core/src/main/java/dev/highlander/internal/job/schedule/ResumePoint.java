@@ -78,6 +78,11 @@ public class ResumePoint {
                 found.record().orElse(JobRecord.blank(term.key(), term.spec().name()));
         boolean complete = isComplete(found);
         JobRecord record = withoutOpenRun(before, now, actions);
+        if (isOfFormerName(
+                record)) { // the job may be another one that has taken the key, so it repeats no work of the old one
+            record = record.withRetryAt(NEVER);
+        }
+        record = record.withName(term.spec().name());
         if (record.retryAt() != NEVER && !complete) {
             actions.add(new JobAction.Warn("is not retried, because another node may already have retried it."));
             record = record.withRetryAt(NEVER);
@@ -123,6 +128,10 @@ public class ResumePoint {
             record = term.pass(record, earlier, outcome, "the job runs no late ticks", actions);
         }
         return instanceDelay.postpone(record, now, actions).by(term.token(), Ending.OPEN, term.schedule());
+    }
+
+    boolean isOfFormerName(JobRecord record) {
+        return !record.id().equals(JobRecord.idOf(term.key(), term.spec().name()));
     }
 
     JobRecord withoutOpenRun(JobRecord record, long now, List<JobAction> actions) {

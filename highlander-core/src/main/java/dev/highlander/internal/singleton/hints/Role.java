@@ -13,13 +13,16 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of {@link SingletonHints} that depends on {@code same-machine}. This class serves a plain singleton. {@link SharedKeyRunner}
- * serves a shared key, and {@link FollowerRole} a job that follows one.
+ * The part of {@link SingletonHints} that depends on the kind of work. This class serves a plain singleton. {@link JobsRole} serves jobs
+ * whose runs may finish before a handover, {@link SharedKeyRunner} a shared key, and {@link FollowerRole} a job that follows one.
  */
-sealed class Role permits SharedKeyRunner, FollowerRole {
+sealed class Role permits JobsRole, SharedKeyRunner, FollowerRole {
     final RoleOwner owner;
     final SingletonView view;
     private final Placement placement;
+
+    /** A move or a step-down that waits. */
+    record Handover(Instant asked, Runnable action) {}
 
     Role(RoleOwner owner, Placement placement) {
         this.owner = owner;
@@ -50,6 +53,18 @@ sealed class Role permits SharedKeyRunner, FollowerRole {
         action.run();
     }
 
+    /** Like {@link #handOver}, for a move to {@code node}. */
+    void move(String node, Runnable action) {
+        handOver(action);
+    }
+
+    /** Like {@link #handOver}, for a step-down that no operator has asked for. */
+    void stepDown(Runnable action) {
+        handOver(action);
+    }
+
+    void hurry() {}
+
     /** See {@link OpenJob#leaveWhenIdle}. */
     void leaveWhenIdle(@Nullable Runnable stepDown) {
         view.jobs().stream().findFirst().ifPresent(any -> any.leaveWhenIdle(stepDown));
@@ -76,7 +91,9 @@ sealed class Role permits SharedKeyRunner, FollowerRole {
 
     /** Why the role keeps this node from claiming the key. */
     Optional<String> hindrance() {
-        return Optional.empty();
+        return windsDown()
+                ? Optional.of("It gives the key up when its runs have ended. Resume the key to cancel that.")
+                : Optional.empty();
     }
 
     List<String> awaitedJobs() {

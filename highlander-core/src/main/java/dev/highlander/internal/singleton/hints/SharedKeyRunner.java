@@ -20,7 +20,6 @@ import dev.highlander.time.Time;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The role of a shared key. It runs the {@link WindDown} and the {@link LastHolder} of a {@link SameMachineGroup}, on the decisions thread. */
@@ -42,9 +41,6 @@ final class SharedKeyRunner extends Role {
 
     /** The node to which the key is being moved, or empty. This node names it, because the asker may have left hours ago. */
     private volatile String target = "";
-
-    /** A move or a step-down that waits. */
-    private record Handover(Instant asked, Runnable action) {}
 
     SharedKeyRunner(SameMachineGroup group, RoleOwner owner, Agenda decisions, SingletonReporter reporter) {
         super(owner, Placement.ANYWHERE);
@@ -104,13 +100,6 @@ final class SharedKeyRunner extends Role {
     }
 
     @Override
-    Optional<String> hindrance() {
-        return windsDown()
-                ? Optional.of("It gives the key up when its runs have ended. Resume the key to cancel that.")
-                : Optional.empty();
-    }
-
-    @Override
     List<String> awaitedJobs() {
         return windsDown() ? plan.awaited() : List.copyOf(group.openRuns().keySet());
     }
@@ -151,7 +140,7 @@ final class SharedKeyRunner extends Role {
 
     @Override
     void cancelHandover(Instant askedBy) {
-        if (handover != null && !handover.asked.isAfter(askedBy)) {
+        if (handover != null && !handover.asked().isAfter(askedBy)) {
             handover = null;
             step();
         }
@@ -202,7 +191,7 @@ final class SharedKeyRunner extends Role {
             handover = null;
             standStill(standstill != Request.NONE);
             if (asked != null) {
-                asked.action.run();
+                asked.action().run();
             }
         }
         if (plan.phase() != before.phase() || plan.stopsAwaited() != before.stopsAwaited()) {

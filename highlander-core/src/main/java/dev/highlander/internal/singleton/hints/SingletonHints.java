@@ -112,13 +112,20 @@ public final class SingletonHints implements Hints, RoleOwner, LocalSingleton, P
         this.node = node;
         this.decisions = threads.decisions();
         this.placements = placements;
-        this.role = settings.machine().isPresent()
-                ? settings.machine().get().roleOf(this, decisions, reporter)
-                : new Role(this, settings.placement());
+        this.role = newRole();
         this.work = reporter.newWorkCondition(this::labelProblem);
         PodLabel wanted = settings.label();
         this.label =
                 wanted == null ? null : new LabelKeeper(wanted, key(), locks.time(), threads, reporter::labelProblem);
+    }
+
+    private Role newRole() {
+        if (settings.machine().isPresent()) {
+            return settings.machine().get().roleOf(this, decisions, reporter);
+        }
+        return JobsRole.suits(view.spec())
+                ? new JobsRole(this, settings.placement(), decisions, reporter)
+                : new Role(this, settings.placement());
     }
 
     @Override
@@ -269,9 +276,23 @@ public final class SingletonHints implements Hints, RoleOwner, LocalSingleton, P
         return settings.obeysOnlyStored();
     }
 
-    @Override
+    /** A step-down that this node has decided on itself. */
     public void stepDown(long nanos) {
-        handOver(() -> events().send(new Event.StepDown(Time.plus(locks.time().nanos(), nanos))));
+        decisions.execute(() -> role.stepDown(() -> standAside(nanos)));
+    }
+
+    @Override
+    public void leave(long nanos) {
+        decisions.execute(() -> role.handOver(() -> standAside(nanos)));
+    }
+
+    private void standAside(long nanos) {
+        events().send(new Event.StepDown(Time.plus(locks.time().nanos(), nanos)));
+    }
+
+    @Override
+    public void hurry() {
+        decisions.execute(role::hurry);
     }
 
     @Override
@@ -287,17 +308,13 @@ public final class SingletonHints implements Hints, RoleOwner, LocalSingleton, P
             decisions.execute(() -> defer(0));
             return;
         }
-        handOver(() -> {
+        decisions.execute(() -> role.move(to, () -> {
             if (role.movesTo(to)) { // the request may have waited for hours
                 makesWayUntil = Time.plus(locks.time().nanos(), nanos);
             }
             defer(nanos);
             events().send(new Event.StepDown(locks.time().nanos()));
-        });
-    }
-
-    private void handOver(Runnable action) {
-        decisions.execute(() -> role.handOver(action));
+        }));
     }
 
     @Override

@@ -61,6 +61,7 @@ final class JobJudge {
         final Set<Long> begunAsPlanned = new HashSet<>();
 
         long lastBegin;
+        boolean ranRenamed;
         JobRecord stored;
     }
 
@@ -104,6 +105,9 @@ final class JobJudge {
             checkDelays(job, run, term);
         }
         begins(job, Try.of(run));
+        boolean isRenamed = term.version == SimulatedRename.Version.RENAMED;
+        check(run.attempt() == 1 || !isRenamed || of(job).ranRenamed, job, "retries a run of its former name", tick);
+        of(job).ranRenamed = isRenamed;
         check(run.attempt() <= job.spec.retries() + 1, job, "is tried too often", tick);
         check(!of(job).stopped.contains(new Try(tick, run.attempt() - 1, false)), job, "retries a stopped run", tick);
         if (run.attempt() == 1 && sim.mode != Mode.WRONG_CLOCKS) {

@@ -10,8 +10,12 @@ import dev.highlander.internal.job.schedule.ResumePoint.Found;
 import dev.highlander.internal.shared.Stamp;
 import dev.highlander.job.RunRecord;
 import dev.highlander.job.RunRecord.Outcome;
+import dev.highlander.lock.Condition;
+import dev.highlander.lock.JobRecords;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -52,6 +56,9 @@ enum JobMutants implements JobSim.Parts {
     TAKES_ANY_TICK_BACK_WITHOUT_A_STORE(Mode.DEPLOYMENTS_WITHOUT_STORE, "postponed tick twice"),
     TAKES_A_TICK_BACK_FROM_A_DUMP(Mode.DEPLOYMENTS_WITH_DUMPS, "postponed tick twice"),
     TRUSTS_THE_POSTPONED_TICK_OF_A_DUMP(Mode.DEPLOYMENTS_WITH_DUMPS, "postponed tick twice"),
+    TAKES_A_NEW_NAME_FOR_A_NEW_JOB(Mode.RENAMES, ""),
+    LEAVES_THE_OLD_RECORD_BEHIND(Mode.RENAMES, ""),
+    INHERITS_A_RETRY(Mode.RENAMES, "former name"),
     FORGETS_THE_WAIT_AT_A_STOP(Mode.ORDERLY, "loses a tick"),
     SKIPS_FOR_A_RUN_THAT_HAS_WAITED(Mode.BY_HAND, "loses a tick"),
     DROPS_TICKS_IN_SILENCE(Mode.STORE, "no account"),
@@ -78,6 +85,32 @@ enum JobMutants implements JobSim.Parts {
     @Override
     public boolean isStill(Stamp stored, Stamp expected) {
         return this == WRITES_WITHOUT_COMPARING || stored.equals(expected);
+    }
+
+    @Override
+    public JobRecords records(JobRecords store, String ownId) {
+        return new JobRecords() {
+            @Override
+            public Optional<Condition.Problem> absence() {
+                return store.absence();
+            }
+
+            @Override
+            public Map<String, String> read(Collection<String> ids) {
+                return store.read(ids);
+            }
+
+            @Override
+            public Map<String, String> readAll() {
+                return JobMutants.this == TAKES_A_NEW_NAME_FOR_A_NEW_JOB ? Map.of() : store.readAll();
+            }
+
+            @Override
+            public boolean replace(String id, String expected, String text) {
+                return (JobMutants.this == LEAVES_THE_OLD_RECORD_BEHIND && !id.equals(ownId))
+                        || store.replace(id, expected, text);
+            }
+        };
     }
 
     private static final class Machine extends JobMachine {
@@ -207,6 +240,11 @@ enum JobMutants implements JobSim.Parts {
             super(term);
             this.mistake = mistake;
             this.term = term;
+        }
+
+        @Override
+        boolean isOfFormerName(JobRecord record) {
+            return mistake != INHERITS_A_RETRY && super.isOfFormerName(record);
         }
 
         @Override

@@ -8,6 +8,7 @@ import dev.highlander.job.JobSpec.Overlap;
 import dev.highlander.job.JobTask;
 import dev.highlander.job.Schedule;
 import dev.highlander.job.Schedule.Kind;
+import dev.highlander.lock.JobRecords;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -69,6 +70,11 @@ final class JobSim {
         DEPLOYMENTS_WITHOUT_STORE,
         /** As {@link #DUMPS}, and each new node waits for an initial delay. */
         DEPLOYMENTS_WITH_DUMPS,
+        /**
+         * As {@link #STORE}, for one job that is renamed. The key passes between both names, and some nodes with the old name know nothing
+         * of renames. At last an operator may forget the old record.
+         */
+        RENAMES,
         /** Only orderly stops. */
         ORDERLY,
         ORDERLY_WITHOUT_STORE,
@@ -104,6 +110,10 @@ final class JobSim {
 
         default boolean isStill(Stamp stored, Stamp expected) {
             return stored.equals(expected);
+        }
+
+        default JobRecords records(JobRecords store, String ownId) {
+            return store;
         }
     }
 
@@ -238,6 +248,10 @@ final class JobSim {
     final Parts parts;
     final List<Job> jobs = new ArrayList<>();
     final JobJudge judge;
+
+    /** Holds the records instead of {@link Job#stored} in the mode {@link Mode#RENAMES}. */
+    final SimulatedRename rename = new SimulatedRename(this);
+
     long now = START;
     /** The latest pause that began while no node had the key. */
     JobTerm.Pause pause = JobTerm.Pause.NONE;
@@ -265,6 +279,10 @@ final class JobSim {
         for (int i = 0; i < 3; i++) {
             jobs.add(mode.hasInitialDelay() ? delayedJob(i) : job("job-" + i, i == 0 ? between(0, 1) : between(0, 4)));
             nodes.add(new Node());
+        }
+        if (mode == Mode.RENAMES) {
+            jobs.subList(1, 3).clear();
+            jobs.set(0, rename.job());
         }
         while (mode == Mode.CROWDED && jobs.size() < 2 * JobQueue.WIDTH) {
             jobs.add(job("job-" + jobs.size(), between(0, 4)));
@@ -418,6 +436,9 @@ final class JobSim {
             }
             return;
         }
+        if (mode == Mode.RENAMES && chance(3)) {
+            rename.forget();
+        }
         if (mode.hasInitialDelay() && chance(50)) {
             return; // some nodes must outlive their initial delay
         }
@@ -428,7 +449,7 @@ final class JobSim {
             }
         }
         switch ((int) between(0, mode.hasFaults() ? 10 : 2)) {
-            case 0 -> term.runNow(jobs.get((int) between(0, 2)));
+            case 0 -> term.runNow(jobs.get((int) between(0, Math.min(2, jobs.size() - 1))));
             case 1, 2 -> term.stop(false);
             case 3 -> term.stop(chance(50));
             case 4, 5 -> crash(term.node);

@@ -4,6 +4,7 @@ import static dev.highlander.internal.job.record.JobRecord.NEVER;
 import static dev.highlander.internal.job.schedule.JobSim.SECOND;
 
 import dev.highlander.internal.job.record.JobRecord;
+import dev.highlander.internal.job.record.RecordChain;
 import dev.highlander.internal.job.record.RunId;
 import dev.highlander.internal.job.schedule.JobSim.Job;
 import dev.highlander.internal.job.schedule.JobSim.Mode;
@@ -15,6 +16,7 @@ import dev.highlander.job.RunRecord;
 import dev.highlander.job.RunRecord.Outcome;
 import dev.highlander.job.Schedule.Kind;
 import dev.highlander.lock.Key;
+import dev.highlander.lock.LocksUnavailableException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -25,6 +27,10 @@ import java.util.OptionalLong;
 final class SimulatedTerm {
     final Node node;
     final long since;
+
+    /** The name of the job in the mode {@link Mode#RENAMES}. */
+    final SimulatedRename.Version version;
+
     long trustedUntil = NEVER;
 
     private final JobSim sim;
@@ -43,10 +49,11 @@ final class SimulatedTerm {
         this.node = node;
         this.token = token;
         this.since = node.clock();
+        this.version = sim.mode == Mode.RENAMES ? sim.rename.nextVersion() : SimulatedRename.Version.OLD;
         for (Job job : sim.jobs) {
             JobTerm term = new JobTerm(
                     Key.of("key"),
-                    job.spec,
+                    version == SimulatedRename.Version.RENAMED ? sim.rename.renamed(job.spec) : job.spec,
                     node.name,
                     token,
                     previous,
@@ -156,6 +163,7 @@ final class SimulatedTerm {
         private final JobMachine machine;
         private Stamp expected = Stamp.NONE;
         private OptionalLong former = OptionalLong.empty();
+        private RecordChain chain;
         private long version;
         private boolean hasAsked;
         private boolean isWriting;
@@ -265,7 +273,7 @@ final class SimulatedTerm {
 
         private void read() {
             if (sim.mode.hasStore()) {
-                sim.useStore(node, this::readNow, () -> again(this::read));
+                sim.useStore(node, sim.mode == Mode.RENAMES ? this::readChain : this::readNow, () -> again(this::read));
                 return;
             }
             if (!hasAsked) {
@@ -284,6 +292,47 @@ final class SimulatedTerm {
                 former = begun;
                 on(() -> machine.found(
                         new Found(true, latestOf(text).map(this::ofEarlierRelease), former, isRestored), node.clock()));
+            };
+        }
+
+        private Runnable readChain() {
+            RecordChain found = sim.rename.read(SimulatedTerm.this.version);
+            return () -> {
+                expect(found);
+                on(() -> machine.found(new Found(true, latestInChain(), former, false), node.clock()));
+            };
+        }
+
+        private void expect(RecordChain seen) {
+            chain = seen;
+            version = Math.max(version, SimulatedRename.stampOf(seen.text()).version());
+        }
+
+        private Optional<JobRecord> latestInChain() {
+            return JobRecord.parse(chain.text()).map(chain::named);
+        }
+
+        private Runnable storeChain(RecordChain before, Text text, Runnable failed, Runnable again) {
+            RecordChain.Written result;
+            try {
+                result = before.write(sim.rename.store(SimulatedTerm.this.version), text.record(), "", text.stamp());
+            } catch (LocksUnavailableException betweenTwoRecords) {
+                return failed;
+            }
+            return () -> {
+                if (result.isDone()) {
+                    expect(result.chain());
+                    written(true);
+                } else if (isHeld()) {
+                    boolean isOlder =
+                            SimulatedRename.stampOf(result.chain().text()).version() <= version;
+                    expect(result.chain());
+                    isWriting = false;
+                    failingSince = NEVER;
+                    on(() -> machine.conflict(latestInChain(), isOlder, node.clock()));
+                } else {
+                    again.run();
+                }
             };
         }
 
@@ -340,6 +389,11 @@ final class SimulatedTerm {
                 sim.check(!hasFailedLong || machine.turn() != Turn.PROMISED, job.spec + " keeps its group waiting");
                 again.run();
             };
+            if (sim.mode == Mode.RENAMES) {
+                RecordChain seen = chain;
+                sim.useStore(node, () -> storeChain(seen, text, failed, again), failed);
+                return;
+            }
             sim.useStore(
                     node, () -> sim.now < job.refusedUntil ? failed : storeNow(write, before, text, again), failed);
         }

@@ -2,6 +2,7 @@ package dev.highlander.spring.internal.singleton;
 
 import dev.highlander.Highlander;
 import dev.highlander.Singleton;
+import dev.highlander.internal.node.DefaultGrace;
 import dev.highlander.lock.Key;
 import dev.highlander.spring.internal.actuator.LocksWatch;
 import dev.highlander.spring.internal.scheduled.ScheduledJobs;
@@ -58,11 +59,11 @@ record SingletonBean(
         }
         try {
             // Unless a grace is given, a scheduler's wait for termination sets it.
-            Shutdown shutdown = scheduled.hasGrace()
-                    ? child.shutdown()
-                    : scheduled.jobs().termination().map(Shutdown::grace).orElse(child.shutdown());
-            return new SingletonBean(
-                    key, scheduled.jobs().child().shutdown(shutdown), origin, bean, highlander, scheduled, null);
+            Shutdown byDefault =
+                    scheduled.jobs().termination().map(Shutdown::grace).orElse(child.shutdown());
+            ChildSpec jobs = scheduled.jobs().child();
+            jobs = scheduled.hasGrace() ? jobs.shutdown(child.shutdown()) : DefaultGrace.set(jobs, byDefault);
+            return new SingletonBean(key, jobs, origin, bean, highlander, scheduled, null);
         } catch (BeansException e) {
             throw SingletonProblems.unknownScheduler(origin, e);
         }

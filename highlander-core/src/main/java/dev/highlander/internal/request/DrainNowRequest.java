@@ -1,4 +1,4 @@
-package dev.highlander.cli.place;
+package dev.highlander.internal.request;
 
 import dev.highlander.internal.shared.MessageCodec;
 import dev.highlander.internal.thread.Daemons;
@@ -10,8 +10,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The text of {@code drain --now}. It asks an agent to stop its scheduled runs, and has no effect unless that agent is drained. The
- * asker repeats it while it waits for the drain.
+ * The text of {@code drain --now}. It asks a node not to wait for the runs of its jobs, and has no effect unless that node is drained.
+ * The asker repeats it while it waits for the drain.
  */
 public final class DrainNowRequest {
     private static final String FIRST = "agent-hurry";
@@ -26,7 +26,7 @@ public final class DrainNowRequest {
     }
 
     /** Sends the text every second, until the result is closed. */
-    static Subscription repeat(Messages nodes, String node) {
+    public static Subscription repeat(Messages nodes, String node) {
         ScheduledExecutorService timer =
                 Executors.newSingleThreadScheduledExecutor(Daemons.factory("highlander-hurry"));
         var unused = timer.scheduleWithFixedDelay(
