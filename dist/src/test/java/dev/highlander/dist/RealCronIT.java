@@ -64,6 +64,26 @@ class RealCronIT {
             highlander agent --import /var/spool/cron/crontabs/app >/etc/cron.yaml
             """;
 
+    /** Files that cron runs or ignores. Each has one line, which creates a file of its name in {@code /out/ran}. */
+    private static final String CRON_D = """
+            umask 022; mkdir -m 777 /out/ran; cd /etc/cron.d
+            line() { printf '* * * * %s root touch /out/ran/%s%b' "${3-*}" "$1" "${2-\\n}" >"$1"; }
+            for name in Plain_1-a purge.disabled backup~ writable foreign linked twice; do line $name; done
+            line unfinished ''
+            line comment '\\n# the end'
+            line to-sunday '\\n' mon-sun
+            line to-seven '\\n' 1-7
+            chmod g+w writable; chown app foreign; ln twice /root/twice; mv linked /root; ln -s /root/linked .
+            """;
+
+    /** Prints the name of each file whose import does not say that cron leaves it out. */
+    private static final String IMPORT_CRON_D = """
+            cd /etc/cron.d
+            for name in *; do
+              highlander agent --import $name 2>&1 >/dev/null | grep -qE "cron (ignores this|skips a)" || echo $name
+            done
+            """;
+
     private PrivateMachine machine;
 
     @Test
@@ -78,13 +98,14 @@ class RealCronIT {
                 names.stream().filter(name -> !name.matches("(never|some)-.*")).toList();
         assertThat(always).hasSizeGreaterThanOrEqualTo(25).doesNotHaveDuplicates();
 
-        try (PrivateMachine built = PrivateMachine.with("cron")) {
+        try (PrivateMachine built = PrivateMachine.with("cron", "chmod", "chown", "ln")) {
             machine = built;
             install(crontab);
             machine.start("cron -f", "/root/cron.log");
             Ended imported = machine.run(IMPORT);
             assertThat(imported.status()).as(imported.err()).isZero();
             machine.start(AGENT, "/root/agent.log");
+            List<String> unremarked = machine.run(IMPORT_CRON_D).out().lines().toList();
 
             // The first minute that both have in full decides, unless the machine is so busy that a line slips into the
             // next one.
@@ -98,6 +119,12 @@ class RealCronIT {
                         read(machine.file("/root/cron.log")) + read(machine.file("/root/agent.log")), e);
             }
             checkWhatNoLaterMinuteCures();
+            await().atMost(Duration.ofMinutes(2))
+                    .untilAsserted(
+                            () -> assertThat(machine.file("/out/ran").toFile().list())
+                                    .as("the files of cron.d that cron runs")
+                                    .contains("Plain_1-a")
+                                    .containsExactlyInAnyOrderElementsOf(unremarked));
             assertThat(imported.err()).contains("Asia/Kathmandu", "USER", "HIGHLANDER_", "without output");
         }
     }
@@ -121,6 +148,7 @@ class RealCronIT {
         machine.write("/usr/local/bin/report", "rwxr-xr-x", "#!/bin/sh\necho local\n");
         machine.write("/var/spool/cron/crontabs/app", "rw-------", crontab);
         Files.setAttribute(machine.file("/var/spool/cron/crontabs/app"), "unix:uid", 1500);
+        assertThat(machine.run(CRON_D).err()).isEmpty();
         assertThat(machine.run("cd /home/app && echo Größe >orders.csv && touch Übersicht.csv")
                         .status())
                 .isZero();

@@ -21,6 +21,8 @@ record CronLine(String schedule, String user, String options, String script, Lis
 
     private static final Pattern STEP = Pattern.compile("(?<=/)\\d{1,9}\\b");
 
+    private static final Pattern RANGE_TO_SUNDAY = Pattern.compile("(?i)([1-7]|mon|tue|wed|thu|fri|sat)-(0+|sun)\\b");
+
     private static final Pattern OPTIONS = Pattern.compile("^(?:-[nqs]++\\s++)++");
 
     /** Throws an {@link IllegalArgumentException} if {@code line} has no schedule and command. */
@@ -83,6 +85,13 @@ record CronLine(String schedule, String user, String options, String script, Lis
                     .replaceAll(step -> Integer.parseInt(step.group()) > size ? Integer.toString(size) : "$0");
         }
         return String.join(" ", fields);
+    }
+
+    /** Debian's cron reads a final Sunday as 0, so such a range of weekdays is empty there. */
+    boolean hasRangeToSunday() {
+        return RANGE_TO_SUNDAY
+                .matcher(schedule.substring(schedule.lastIndexOf(' ') + 1))
+                .find();
     }
 
     boolean isAtReboot() {

@@ -74,18 +74,23 @@ public record CrontabImport(String yaml, List<String> remarks) {
         String path = source.toAbsolutePath().normalize().toString();
         String owner = machine.user();
         Optional<Format> known = format;
+        boolean isOfSystem = path.matches(".*/(etc/crontab|cron\\.d/[^/]+)");
         if (path.matches(".*/(spool/cron(/crontabs|/tabs)?|etc/crontabs)/[^/]+")) {
             owner = String.valueOf(source.getFileName());
             known = Optional.of(format.orElse(Format.USER));
-        } else if (path.matches(".*/(etc/crontab|cron\\.d/[^/]+)")) {
+        } else if (isOfSystem) {
             known = Optional.of(format.orElse(Format.SYSTEM));
         }
         // Another user can't open /dev/stdin if root has made the pipe, as in crontab -l | sudo -u app highlander.
         try (InputStream bytes = file.toString().equals("-")
                 ? System.in
                 : new BufferedInputStream(new FileInputStream(source.toFile()))) {
-            return new CrontabReader(name, user.orElse(owner), machine)
-                    .read(bytes.readNBytes(CrontabReader.MAX_BYTES + 1), known, names);
+            byte[] text = bytes.readNBytes(CrontabReader.MAX_BYTES + 1);
+            CrontabReader reader = new CrontabReader(name, user.orElse(owner), machine);
+            if (isOfSystem) {
+                IgnoredCrontab.remarkOn(source, text).ifPresent(reader::remark);
+            }
+            return reader.read(text, known, names);
         } catch (IOException e) {
             throw FailedException.usage(
                     "The crontab can't be read: " + PrintableText.escaped(String.valueOf(e.getMessage()))

@@ -137,7 +137,8 @@ final class CrontabReader {
     }
 
     /** Remarks on the whole crontab, once. */
-    private void remark(String text) {
+    /** Adds a remark on the whole file. */
+    void remark(String text) {
         remarks.add(Errors.WHOLE_FILE, text);
     }
 
@@ -430,6 +431,11 @@ final class CrontabReader {
             if (!schedule.equals(line.schedule())) {
                 said.add("A step such as */90 exceeds the range of its field, so cron runs the line at " + schedule
                         + ", and so does the job. For a rate, replace schedule with a key such as every: 90m.");
+            }
+            if (line.hasRangeToSunday()) {
+                said.add(
+                        "Debian's cron skips a range of weekdays that ends in sun or 0, but the job runs on those days."
+                                + " Remove that range if it must not.");
             }
             job.settings.put(Setting.SCHEDULE.name, Yaml.quoted(schedule));
             job.set(Setting.ZONE, Objects.requireNonNullElseGet(variables.get("CRON_TZ"), this::zone));

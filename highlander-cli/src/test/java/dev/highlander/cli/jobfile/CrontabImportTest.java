@@ -62,6 +62,14 @@ class CrontabImportTest {
         return new CrontabReader("crontab", "app", WITHOUT_MAIL).read(crontab, format, Names.NONE);
     }
 
+    @ParameterizedTest
+    @CsvSource({"sat-sun, true", "'1,5-0/2', true", "7-0, true", "6-7, false", "sun-sat, false", "0-0, false"})
+    void a_range_of_weekdays_that_cron_skips_gets_a_remark(String weekdays, boolean isSkipped) {
+        assertThat(convert("0 5 * * " + weekdays + " purge\n").remarks())
+                .filteredOn(remark -> remark.startsWith("crontab:1: "))
+                .hasSize(isSkipped ? 1 : 0);
+    }
+
     private List<JobDefinition> jobs(CrontabImport imported) throws IOException {
         JobFile file = JobFile.read(Files.writeString(directory.resolve("jobs.yaml"), imported.yaml()), false);
         assertThat(file.errors()).as(imported.yaml()).isEmpty();

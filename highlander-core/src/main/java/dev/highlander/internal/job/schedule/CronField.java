@@ -45,15 +45,13 @@ enum CronField {
         if (this == WEEKDAY && first > 0 && last == 0) {
             last = 7; // fri-sun
         }
-        if (first > last) {
-            throw wrong(
-                    item,
-                    "A range must go from low to high, so write " + first + "-" + max + "," + min + "-" + last + ".");
-        }
         int step = rangeAndStep.length == 1 ? 1 : number(rangeAndStep[1]);
         int longestStep = max - min + 1;
         if (step < 1 || step > longestStep) {
             throw wrong(item, "Use a step from 1 to " + longestStep + ", or a fixed rate for a longer period.");
+        }
+        if (first > last) {
+            throw wrong(item, "A range must go from low to high, so write " + unwrapped(first, last, step) + ".");
         }
         if (rangeAndStep.length == 2 && ends.length == 1 && !isAll) {
             throw wrong(item, "A step needs a range, so write " + first + "-" + max + "/" + step + ".");
@@ -61,6 +59,14 @@ enum CronField {
         for (int value = first; value <= last; value += step) {
             values.set(value);
         }
+    }
+
+    /** Splits a range that wraps around, so that its step goes on in the second part. */
+    private String unwrapped(int first, int last, int step) {
+        String each = step == 1 ? "" : "/" + step;
+        int end = this == WEEKDAY ? 6 : max; // 7 is the same day as 0
+        int next = min + Math.floorMod(first - end - 1, step);
+        return first + "-" + max + each + (next > last ? "" : "," + next + "-" + last + each);
     }
 
     private int value(String word, String item) {

@@ -113,6 +113,10 @@ class CronTest {
         }
         assertRefused("5/10 * * * *", "A step needs a range, so write 5-59/10.");
         assertRefused("0 22-2 * * *", "A range must go from low to high, so write 22-23,0-2.");
+        assertRefused("0 22-6/2 * * *", "so write 22-23/2,0-6/2.");
+        assertRefused("50-20/7 * * * *", "so write 50-59/7,4-20/7.");
+        assertRefused("0 23-1/3 * * *", "so write 23-23/3.");
+        assertRefused("0 0 * * sat-wed/2", "so write 6-7/2,1-3/2.");
     }
 
     @Test
