@@ -115,7 +115,7 @@ class CliTest {
             history --limit 9999999999               | Invalid value for option '--limit': "9999999999" is not a number.
             run --key k --grace 0s -- x              | Invalid value for option '--grace': "0s" is too short.
             run --key k --on-loss stop --local -- x  | Invalid value for option '--on-loss': There is no "stop". Write term or kill.
-            run --key k --guard-by sth --local -- x | Invalid value for option '--guard-by': There is no "sth". Write auto, cgroup, namespace or portable.
+            run --key k --guard-by sth --local -- x | Invalid value for option '--guard-by': There is no "sth". Write auto, cgroup, namespace, portable or none.
             run --key k --listen 7000 -- x           | Invalid value for option '--listen': "7000" is not a numeric address with a port. Give auto, auto:7000, or an address of this machine, not a name, such as 10.0.0.5:7000 or [fd00::5]:7000.
             run --key k --listen 0.0.0.0:7000 -- x   | Invalid value for option '--listen': Other nodes can't connect to 0.0.0.0, which stands for all addresses of a machine. Give the one at which other nodes reach this machine.
             run --key k --listen 10.0.0.5:7000 --local -- true | --listen has no meaning with --local: nodes on other machines don't share its lock files. Leave it out.

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -159,17 +158,15 @@ class ReadyRunTest extends Commands {
 
     @Test
     void without_a_guard_a_line_can_not_be_waited_for_which_is_said_before_the_command_runs() throws Exception {
-        Path bin = Files.createDirectory(directory.resolve("bin"));
-        Path sh = Files.writeString(bin.resolve("sh"), "#!/bin/sh\nexec /bin/sh \"$@\"\n");
-        Files.setPosixFilePermissions(sh, PosixFilePermissions.fromString("rwx------"));
         Wrapper run = Wrapper.start(
-                Map.of("PATH", bin.toString()),
+                Map.of(),
                 "run",
                 "--local",
                 "--directory",
                 directory.toString(),
                 "--key=job",
                 "--ready-when=line:x",
+                "--guard-by=none",
                 "sh");
         killLater(run);
 

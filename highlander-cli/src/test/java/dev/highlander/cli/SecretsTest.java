@@ -127,14 +127,9 @@ class SecretsTest {
 
     @Test
     void without_a_guard_nothing_is_handed_on_either() throws Exception {
-        Path bin = Files.createDirectory(directory.resolve("bin"));
-        Path sh = Files.writeString(bin.resolve("sh"), "#!/bin/sh\nPATH=/bin:/usr/bin exec /bin/sh \"$@\"\n");
-        Files.setPosixFilePermissions(sh, PosixFilePermissions.fromString("rwx------"));
-
-        Wrapper run = run(Map.of("HIGHLANDER_POSTGRES", url, "OTHER", "kept", "PATH", bin.toString()));
+        Wrapper run = run(Map.of("HIGHLANDER_POSTGRES", url, "OTHER", "kept"), "--guard-by=none");
 
         assertThat(environOfChild(run)).doesNotContain(password).contains("OTHER=kept", "HIGHLANDER_KEY=job");
-        assertThat(run.err()).anyMatch(line -> line.startsWith("highlander: job: there is no guard here, since "));
     }
 
     @Test

@@ -24,7 +24,7 @@ public final class AgentGuards {
             converter = GuardOptions.OfGuard.class,
             completionCandidates = GuardOptions.OfGuard.class,
             description =
-                    "How the guard finds the processes of a job, as for run: cgroup or portable. The agent can't use namespace. Default: auto, which is cgroup if available, and otherwise portable.")
+                    "How the guard finds the processes of a job, as for run: cgroup or portable. The agent can't use namespace or none. Default: auto, which is cgroup if available, and otherwise portable.")
     private GuardChoice choice = GuardChoice.AUTO;
 
     /** The configuration file of a machine may have this option for {@code highlander run}. */
@@ -59,6 +59,9 @@ public final class AgentGuards {
         if (choice == GuardChoice.NAMESPACE) {
             throw FailedException.usage(
                     "The agent can't put its jobs into namespaces. Give --guard-by auto, cgroup or portable.");
+        }
+        if (choice == GuardChoice.NONE) {
+            throw FailedException.usage("The agent needs a guard. Give --guard-by auto, cgroup or portable.");
         }
         if (listen.isOn()) {
             narrator.warn(

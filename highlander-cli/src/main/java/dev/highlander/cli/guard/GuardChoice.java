@@ -12,7 +12,9 @@ enum GuardChoice {
     AUTO,
     CGROUP,
     NAMESPACE,
-    PORTABLE;
+    PORTABLE,
+    /** No guard, so the command outlives a killed or frozen node. */
+    NONE;
 
     /**
      * Opens the chosen enclosures.
@@ -26,6 +28,7 @@ enum GuardChoice {
                 case NAMESPACE -> PidNamespaces.open(environment);
                 case PORTABLE -> PortableEnclosures.open(environment);
                 case AUTO -> Enclosures.strongest(environment);
+                case NONE -> cookie -> Enclosure.NONE;
             };
         } catch (IOException e) {
             throw refused(e);
@@ -37,6 +40,7 @@ enum GuardChoice {
         return switch (this) {
             case CGROUP, NAMESPACE -> "kills all processes of the old copy at once";
             case PORTABLE, AUTO -> "kills it at once, followed by the processes that the old copy started";
+            case NONE -> "can't kill it, because --guard-by is none";
         };
     }
 

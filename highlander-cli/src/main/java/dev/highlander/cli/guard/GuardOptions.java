@@ -47,7 +47,8 @@ public final class GuardOptions extends Settings.Aware {
                     + " which no process can escape. The command then sees only its own processes, under other ids,"
                     + " and an ordinary user also gets a user namespace. portable finds processes by their"
                     + " environment, their parents and a marker in their ulimits. Without prlimit it misses a process"
-                    + " that both replaces its environment and leaves its parent. Default: auto, which is cgroup if"
+                    + " that both replaces its environment and leaves its parent. none starts no guard, so two"
+                    + " copies can run if highlander is killed or frozen. Default: auto, which is cgroup if"
                     + " available, and otherwise portable.")
     private GuardChoice choice = GuardChoice.AUTO;
 
@@ -115,6 +116,11 @@ public final class GuardOptions extends Settings.Aware {
 
     public GuardedCommand command(GuardedCommand.Task task, Guards guards, Narrator narrator) {
         return new GuardedCommand(task, new StopMethod(onLoss, termTo), guards, narrator::warn);
+    }
+
+    /** Whether the user has chosen to run without a guard. */
+    public boolean isOff() {
+        return choice == GuardChoice.NONE;
     }
 
     /** Whether this system can have a guard at all. */

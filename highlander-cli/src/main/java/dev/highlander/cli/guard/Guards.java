@@ -67,22 +67,24 @@ public final class Guards implements Listen.Guard, GuardSupply {
     }
 
     /**
-     * Starts the first guard, which tests its tools. If no guard is available, warns and goes on without one.
+     * Starts the first guard, which tests its tools. On a system that never has a guard, warns and goes on without one.
      *
-     * @throws FailedException if no guard is available and the user has asked for one
+     * @throws FailedException if no guard is available on Linux, or if an option needs one
      */
     public void start(Launch launch, Narrator narrator) {
         warnOfLoopback(narrator);
         try {
+            if (choice == GuardChoice.NONE) {
+                goWithout(new IOException("--guard-by is none"), launch);
+                return;
+            }
             start(choice.enclosures(environment));
             enclosures.remark().ifPresent(narrator::warn);
             started.complete(narrator);
         } catch (IOException e) {
-            refuse(e, launch);
+            goWithout(e, launch);
             narrator.warn("there is no guard here, since " + e.getMessage() + ": if highlander is killed or frozen, "
                     + launch.program() + " runs on");
-            enclosures = cookie -> Enclosure.NONE;
-            next = Guard.NOBODY;
         } catch (InterruptedException e) {
             throw new IllegalStateException("This thread was interrupted unexpectedly.", e);
         } finally {
@@ -139,17 +141,27 @@ public final class Guards implements Listen.Guard, GuardSupply {
                 + text.substring(1) + (text.endsWith(".") ? "" : ".");
     }
 
-    private void refuse(IOException why, Launch launch) {
+    /** Throws if the command must not run without a guard. */
+    private void goWithout(IOException why, Launch launch) {
         if (listen.isOn()) {
             throw new FailedException(ExitStatus.SYSTEM, noGuard(listen, why));
         }
-        if (choice != GuardChoice.AUTO) {
+        if (choice != GuardChoice.AUTO && choice != GuardChoice.NONE) {
             throw choice.refused(why);
+        }
+        if (choice == GuardChoice.AUTO && System.getProperty("os.name", "").equals("Linux")) {
+            throw new FailedException(
+                    ExitStatus.SYSTEM,
+                    "There is no guard here, since " + why.getMessage() + ", so " + launch.program()
+                            + " would run beside its next copy if highlander were killed. Install GNU grep, coreutils and"
+                            + " util-linux, and leave /proc/uptime readable, or accept two copies with --guard-by none.");
         }
         if (launch.awaitsLine()) {
             throw FailedException.usage("There is no guard here, since " + why.getMessage()
                     + ", and without one --ready-when can't wait for a line. Let it wait for a port or a command.");
         }
+        enclosures = cookie -> Enclosure.NONE;
+        next = Guard.NOBODY;
     }
 
     synchronized void start(Enclosures found) throws IOException, InterruptedException {

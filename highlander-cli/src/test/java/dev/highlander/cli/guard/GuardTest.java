@@ -148,15 +148,21 @@ class GuardTest extends Commands {
 
     @Test
     @Tag("thorough")
-    void without_the_tools_of_a_guard_that_is_said_and_the_command_runs() throws Exception {
+    void without_the_tools_of_a_guard_the_command_runs_only_if_that_risk_is_accepted() throws Exception {
         Path bin = Files.createDirectory(directory.resolve("bin"));
         Path sh = Files.writeString(bin.resolve("sh"), "#!/bin/sh\nexec /bin/sh \"$@\"\n");
         Files.setPosixFilePermissions(sh, PosixFilePermissions.fromString("rwx------"));
 
-        Wrapper run = run(Map.of("PATH", bin.toString()), "node-a", "--", "sh", "-c", "exit 3");
+        Map<String, String> slim = Map.of("PATH", bin.toString());
 
-        assertThat(run.await()).isEqualTo(3);
-        assertThat(run.err().get(0)).contains("no guard", "grep -z");
+        Wrapper refused = run(slim, "node-a", "--", "sh", "-c", "echo ran");
+        assertThat(refused.await()).isEqualTo(71);
+        assertThat(refused.out()).isEmpty();
+        assertThat(refused.err().get(0)).contains("no guard", "grep -z", "--guard-by none");
+
+        assertThat(run(slim, "node-a", "--guard-by=none", "--", "sh", "-c", "exit 3")
+                        .await())
+                .isEqualTo(3);
     }
 
     /**
