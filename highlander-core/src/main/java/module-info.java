@@ -86,7 +86,9 @@ module dev.highlander.core {
             dev.highlander.micrometer,
             dev.highlander.spring;
     exports dev.highlander.internal.settings to
+            dev.highlander.cluster,
             dev.highlander.jdbc,
+            dev.highlander.postgres,
             dev.highlander.spring;
     exports dev.highlander.internal.shared to
             dev.highlander.cluster,

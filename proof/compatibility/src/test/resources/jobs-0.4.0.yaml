@@ -1,4 +1,4 @@
-# Like jobs.yaml, for the keys since 0.4.0. That file can't have same-machine, because some of its daemons have no restart.
+# Like jobs.yaml, for the keys since 0.4.0.
 jobs:
   shared-rate:
     command: report

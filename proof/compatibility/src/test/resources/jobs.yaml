@@ -4,6 +4,7 @@ defaults:
 jobs:
   plain-daemon:
     command: relay --all
+    restart: always
   plain-schedule:
     shell: report | mail
     schedule: "@daily"

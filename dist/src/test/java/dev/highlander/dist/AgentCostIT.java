@@ -39,7 +39,7 @@ class AgentCostIT {
             StringBuilder yaml =
                     new StringBuilder("defaults: {user: " + System.getProperty("user.name") + "}\njobs:\n");
             for (int i = 0; i < jobs / 2; i++) {
-                yaml.append("  daemon-" + i + ": {shell: 'echo up; exec sleep 3600'}\n");
+                yaml.append("  daemon-" + i + ": {shell: 'echo up; exec sleep 3600', restart: always}\n");
                 yaml.append("  job-" + i + ": {shell: 'echo ran', schedule: '* * * * *'}\n");
             }
             Files.writeString(packaged.directory().resolve("jobs.yaml"), yaml);

@@ -69,7 +69,8 @@ class DebianPackageIT {
             Path etc = root.resolve("etc/highlander");
             Path log = root.resolve("journal");
             Files.writeString(etc.resolve("config"), "local=true\ndirectory=" + root.resolve("locks") + "\n", APPEND);
-            String job = "  %s: {shell: 'echo up; exec sleep 600', user: " + System.getProperty("user.name") + "}\n";
+            String job = "  %s: {shell: 'echo up; exec sleep 600', restart: always, user: "
+                    + System.getProperty("user.name") + "}\n";
             Files.writeString(etc.resolve("jobs.yaml"), "jobs:\n" + job.formatted("first"), APPEND);
             String line = Files.readString(root.resolve("lib/systemd/system/highlander-agent.service"))
                     .replaceFirst("(?s).*\nExecStart=([^\n]*).*", "$1");
@@ -96,7 +97,8 @@ class DebianPackageIT {
                 assertThat(packaged.works(reload)).isTrue();
                 await().atMost(TIMEOUT)
                         .untilAsserted(() -> assertThat(log).content(UTF_8).contains("second: up"));
-                Files.writeString(etc.resolve("jobs.yaml"), "  unfit: {shell: x, user: no-such-user}\n", APPEND);
+                Files.writeString(
+                        etc.resolve("jobs.yaml"), "  unfit: {shell: x, restart: always, user: no-such-user}\n", APPEND);
                 assertThat(packaged.works(reload)).isFalse();
                 assertThat(packaged.works(reload))
                         .as("the job is no longer new")

@@ -43,11 +43,7 @@ final class PeerNetwork implements LockPlace {
 
     /** The options that a guarantee depends on. */
     static List<String> options(boolean hasQuorum) {
-        List<String> options = new ArrayList<>(List.of("--cluster", "drill", "--detection", "quick"));
-        if (hasQuorum) {
-            options.addAll(List.of("--quorum", "2"));
-        }
-        return options;
+        return List.of("--cluster", "drill", "--detection", "quick", "--quorum", hasQuorum ? "2" : "0");
     }
 
     @Override

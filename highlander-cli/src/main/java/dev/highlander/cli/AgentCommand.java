@@ -21,7 +21,10 @@ import dev.highlander.cli.run.HttpOptions;
 import dev.highlander.cli.run.Program;
 import dev.highlander.lock.Lease;
 import dev.highlander.spi.Listen;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -125,20 +128,36 @@ final class AgentCommand extends LockServiceCommand {
             return imported(given, account);
         }
         boolean isTextOnly = checks && given.toString().equals("-");
-        JobFile jobs = isTextOnly ? JobFile.read(Path.of("/dev/stdin"), false) : JobFile.read(given, account.isRoot());
+        Path path = isTextOnly ? Path.of("/dev/stdin") : throughLinks(given);
+        JobFile jobs = JobFile.read(path, !isTextOnly && account.isRoot());
         jobs.errors().forEach(error -> printToStderr("ERROR", error));
         if (!jobs.errors().isEmpty()) {
             return ExitStatus.USAGE;
         }
         if (!checks) {
-            return run(given, jobs, account);
+            return run(path, jobs, account);
         }
         Lease lease = how.lease().orElse(Lease.DEFAULT);
         var unused = outlast.checked(lease);
-        jobs.warnings().forEach(warning -> printToStderr("WARN", warning));
         JobFile.remoteWorkWarnings(jobs.jobs()).forEach(warning -> printToStderr("WARN", warning));
         out.print(NextTicks.describe(jobs, Instant.now()));
         return isTextOnly ? ExitStatus.OK : checkMachine(jobs, new Host(account, lease, environment));
+    }
+
+    /**
+     * Keeps the links by which the shell has entered its directory, so that a reload follows a link to the current release. The JVM's own
+     * working directory has them resolved. PWD is outdated if the parent process has changed the directory without a shell.
+     */
+    private Path throughLinks(Path given) {
+        try {
+            Path entered = Path.of(environment.getOrDefault("PWD", ""));
+            Path real = Path.of("").toAbsolutePath();
+            return entered.isAbsolute() && !entered.equals(real) && Files.isSameFile(entered, real)
+                    ? entered.resolve(given)
+                    : given;
+        } catch (IOException | InvalidPathException e) {
+            return given;
+        }
     }
 
     private int imported(Path crontab, Account account) {
@@ -176,6 +195,7 @@ final class AgentCommand extends LockServiceCommand {
     }
 
     private int run(Path path, JobFile jobs, Account account) throws InterruptedException {
+        where.refuseDoubtfulPlace(environment);
         where.refuseLedger(how);
         LockServiceClient client = where.place(environment, how, Listen.OFF, guards::ignore);
         Optional<Duration> outage = outlast.checked(client.lease(how));
@@ -185,8 +205,7 @@ final class AgentCommand extends LockServiceCommand {
             page.refuseUnused();
         }
         Optional<AgentProcess.Port> port = http.isGiven()
-                ? Optional.of(new AgentProcess.Port(
-                        page.access(), Objects.requireNonNull(http.open(narrator)), settings.problems()))
+                ? Optional.of(new AgentProcess.Port(page.access(), Objects.requireNonNull(http.open(narrator))))
                 : Optional.empty();
         askForInit(narrator);
         guards.start(environment, client.lease(how), narrator);

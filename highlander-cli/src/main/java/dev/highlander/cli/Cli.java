@@ -242,7 +242,6 @@ final class Cli {
         List<String> more;
         try {
             settings = Settings.find(given, environment, config, text -> printToStderr("WARN", text));
-            settings.problems().forEach(problem -> printToStderr("ERROR", problem));
             more = settings.arguments();
         } catch (FailedException e) {
             throw new ParameterException(given.commandSpec().commandLine(), String.valueOf(e.getMessage()), e);

@@ -9,6 +9,7 @@ import dev.highlander.cli.report.ExplainReport;
 import dev.highlander.cli.run.ChildOptions;
 import dev.highlander.cli.run.HttpOptions;
 import dev.highlander.cli.run.JobOptions;
+import dev.highlander.internal.settings.PlaceCheck;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Condition.Phase;
 import dev.highlander.lock.Condition.Problem;
@@ -132,7 +133,12 @@ final class ExplainCommand extends LockServiceCommand {
             refuse(explanation);
         }
         out.println(json ? explanation.json(outage) : explanation.text(outage));
-        if (!GuardOptions.canGuard()) {
+        if (guard.isOff()) {
+            printToStderr(
+                    "WARN",
+                    "This explanation holds only with a guard. With --guard-by none, a command goes on if highlander is killed or"
+                            + " frozen, and two copies can then run.");
+        } else if (!GuardOptions.canGuard()) {
             printToStderr(
                     "WARN",
                     "This explanation holds only on Linux. This system has no guard, so a command goes on if highlander is killed or"
@@ -160,7 +166,7 @@ final class ExplainCommand extends LockServiceCommand {
     }
 
     private ExplainReport ask(LockServiceClient client, Node node, Lease lease) throws InterruptedException {
-        try (Locks locks = client.open(node, lease)) {
+        try (Locks locks = PlaceCheck.skipped(() -> client.open(node, lease))) {
             Condition condition = Visitors.firstCondition(locks);
             if (!condition.isReached()) {
                 String problem = condition.problem().map(Problem::toString).orElse("The lock service does not answer.");

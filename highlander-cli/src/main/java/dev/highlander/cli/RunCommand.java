@@ -116,6 +116,7 @@ final class RunCommand extends LockServiceCommand {
         if (words.isEmpty()) {
             throw FailedException.usage("There is no command to run. Give one after the options, or after --.");
         }
+        where.refuseDoubtfulPlace(environment);
         UnaryOperator<Highlander> podLabel = child.podLabel(environment);
         where.refuseLedger(how);
         if (job.oncePer().isPresent()) {
@@ -176,7 +177,7 @@ final class RunCommand extends LockServiceCommand {
                 launch,
                 narrator);
         if (server != null) {
-            run.answerAt(server, where.namespace(), settings.problems());
+            run.answerAt(server, where.namespace());
         }
         return run.run(how.connectTimeout(client));
     }

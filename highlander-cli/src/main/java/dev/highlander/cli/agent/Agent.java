@@ -150,7 +150,6 @@ public final class Agent {
             publisher.listingChanged();
             return false;
         }
-        file.warnings().forEach(parts.narrator::warn);
         Changes changes = changesFor(file);
         JobFile.remoteWorkWarnings(
                         changes.wanted().values().stream().map(Host.Setup::job).toList())

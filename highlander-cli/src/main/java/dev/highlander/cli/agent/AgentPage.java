@@ -17,12 +17,10 @@ final class AgentPage implements StatusServer.Page {
     private final Agent agent;
     private final Agent.Parts parts;
     private final Health health;
-    private final List<String> problemsOfSettings;
 
-    AgentPage(Agent agent, Agent.Parts parts, List<String> problemsOfSettings) {
+    AgentPage(Agent agent, Agent.Parts parts) {
         this.agent = agent;
         this.parts = parts;
-        this.problemsOfSettings = problemsOfSettings;
         this.health = new Health(parts.locks());
     }
 
@@ -55,7 +53,7 @@ final class AgentPage implements StatusServer.Page {
 
     @Override
     public Map<String, @Nullable Object> health() {
-        List<String> problems = new ArrayList<>(problemsOfSettings);
+        List<String> problems = new ArrayList<>();
         if (!agent.fileErrors().isEmpty()) {
             problems.add("the job file was refused at the last reload; the log has its errors");
         }

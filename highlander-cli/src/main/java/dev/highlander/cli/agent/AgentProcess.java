@@ -31,7 +31,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -58,8 +57,8 @@ public final class AgentProcess {
     /** The lock service of an agent, and its settings. */
     public record Connection(LockServiceClient place, Namespace namespace, NodeOptions how) {}
 
-    /** The port of {@code --http}, who may use the page there, and the problems that its health always shows. */
-    public record Port(PageOptions.Access access, StatusServer server, List<String> problemsOfSettings) {}
+    /** The port of {@code --http}, and who may use the page there. */
+    public record Port(PageOptions.Access access, StatusServer server) {}
 
     /** Connects, and starts no job yet. */
     public AgentProcess(
@@ -101,7 +100,7 @@ public final class AgentProcess {
         Agent agent = new Agent(
                 parts, metrics == null ? highlander : highlander.listener(metrics.listener()), account, first);
         if (metrics != null) {
-            AgentPage page = new AgentPage(agent, parts, port.orElseThrow().problemsOfSettings);
+            AgentPage page = new AgentPage(agent, parts);
             page.addTo(metrics);
             serve(port.orElseThrow(), highlander, page, metrics);
         }

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -62,12 +63,22 @@ public final class Settings {
     /** These options may have a script, whose variables are for its shell. */
     private static final Set<String> HOOKS = Set.of("on-change", "ready-when");
 
+    /** The subject of a doubt that matters only if no option names a lock service. */
+    public static final String FALLBACK = "DATABASE_URL";
+
+    /** The options that choose the lock service, or the file that may choose it. */
+    private static final Set<String> CHOICES = Set.of("locks", "postgres", "jdbc", "cluster", "local", CONFIG);
+
     private record Setting(OptionSpec option, String value, Origin origin, String shown) {}
+
+    /** A sign that this node would not exclude the others. {@code subject} is an option, or {@link #FALLBACK}. */
+    private record Doubt(String subject, String warning, String refusal) {}
 
     private final Map<String, Setting> found = new LinkedHashMap<>();
     private final Set<String> onCommandLine = new TreeSet<>();
     private final Consumer<String> warnings;
-    private final List<String> problems = new ArrayList<>();
+    private final List<Doubt> doubts = new ArrayList<>();
+    private boolean takesKeys;
     private List<OptionSpec> options = List.of();
     private Set<String> variables = Set.of();
     private @Nullable ConfigFile file;
@@ -119,6 +130,9 @@ public final class Settings {
                 fromEnvironment(option, environment);
             }
         }
+        takesKeys = Set.of("run", "agent").contains(given.commandSpec().name())
+                && !onCommandLine.contains("check")
+                && !onCommandLine.contains("import");
         if (options.stream().anyMatch(option -> name(option).equals(CONFIG))) {
             Set<String> inFile = new TreeSet<>(OptionNames.ALL);
             inFile.remove(CONFIG);
@@ -140,18 +154,50 @@ public final class Settings {
         }
         Setting setting = found.get(name);
         String value = setting != null ? setting.value : String.join(",", option.originalStringValues());
-        checkVariables(shown(name), kindOf(name), value);
+        checkVariables(name, shown(name), kindOf(name), value);
     }
 
-    /** Reports an unresolved variable in {@code value}, as a warning or among the {@link #problems}. */
-    public void checkVariables(String shown, Kind kind, String value) {
-        UnresolvedVariable.find(shown, kind, value).ifPresent(variable -> {
-            if (variable.isGuessableSecret()) {
-                problems.add(variable.message());
-            } else {
-                warn(variable.message());
+    /** Warns of an unresolved variable in {@code value}, or leaves it to {@link #refuseDoubts}. */
+    public void checkVariables(String subject, String shown, Kind kind, String value) {
+        UnresolvedVariable.find(shown, kind, value)
+                .ifPresent(variable -> variable.refusal()
+                        .ifPresentOrElse(
+                                refusal -> doubt(subject, variable.warning(), refusal),
+                                () -> warn(variable.warning())));
+    }
+
+    /** A command that takes no key only warns, because an operator must still reach the nodes that run with such settings. */
+    private void doubt(String subject, String warning, String refusal) {
+        if (takesKeys) {
+            doubts.add(new Doubt(subject, warning, refusal));
+        } else {
+            warn(warning);
+        }
+    }
+
+    /** Notes that a source which may name the lock service is ignored, for the reason {@code why}. */
+    public void doubtFallback(String warning, String why) {
+        doubt(
+                FALLBACK,
+                warning,
+                "The keys would be in the database of " + FALLBACK + ", because " + why
+                        + ", so a second copy could run."
+                        + " Set HIGHLANDER_LOCKS to the lock service that the running nodes use. To move the keys, stop those nodes first.");
+    }
+
+    /**
+     * Settles the doubts about where the keys are. Those whose subject is not in use become warnings.
+     *
+     * @throws FailedException for a doubt whose subject is in use
+     */
+    public void refuseDoubts(Predicate<String> isInUse) {
+        for (Doubt doubt : doubts) {
+            if (isInUse.test(doubt.subject)) {
+                throw FailedException.usage(doubt.refusal);
             }
-        });
+        }
+        doubts.forEach(doubt -> warn(doubt.warning));
+        doubts.clear();
     }
 
     private static Kind kindOf(String option) {
@@ -162,11 +208,6 @@ public final class Settings {
             case "locks", "postgres", "jdbc" -> Kind.URL;
             default -> Kind.OTHER;
         };
-    }
-
-    /** The errors in the settings that do not prevent the start. A node's health shows them. */
-    public List<String> problems() {
-        return List.copyOf(problems);
     }
 
     /** Whether the command has this switch, and any source has turned it on. Call this after parsing is complete. */
@@ -196,7 +237,7 @@ public final class Settings {
                 ? variable.value
                 : given.<Object>matchedOptionValue("--" + CONFIG, "").toString();
         if (path.isEmpty() && !onCommandLine.contains(CONFIG)) {
-            return usual == null || !Files.exists(usual) ? null : usualFile(usual, known);
+            return usual == null || Files.notExists(usual) ? null : usualFile(usual, known);
         }
         try {
             return ConfigFile.read(Path.of(path), known, shown(CONFIG));
@@ -205,13 +246,16 @@ public final class Settings {
         }
     }
 
-    /** Reads the default file. A user who may not read it gets a warning and goes on without it. */
+    /** Reads the default file. A user who may not read it, or its folder, goes on without it. */
     private @Nullable ConfigFile usualFile(Path path, Set<String> known) {
         if (Files.isReadable(path)) {
             return ConfigFile.read(path, known, shown(CONFIG));
         }
-        warn("This user can't read the configuration file " + PrintableText.of(path.toString())
-                + ", so its options are ignored. If you need them, use sudo or give --config another file.");
+        String shown = PrintableText.of(path.toString());
+        doubtFallback(
+                "This user can't read the configuration file " + shown
+                        + ", so its options are ignored. If you need them, use sudo or give --config another file.",
+                "this user can't read the configuration file " + shown);
         return null;
     }
 
@@ -236,9 +280,27 @@ public final class Settings {
                         .map(name -> name.substring(PREFIX.length()))
                         .filter(name -> SpellingSuggestion.distance(rest, name) <= (name.length() < 6 ? 1 : 2))
                         .findFirst()
-                        .ifPresent(name -> warn("The variable " + PrintableText.of(variable)
-                                + " matches no option, and is ignored. Did you mean " + PREFIX + name + "?"));
+                        .ifPresent(name -> misspelt(PrintableText.of(variable), name));
             }
+        }
+    }
+
+    private void misspelt(String variable, String meant) {
+        String option = meant.toLowerCase(Locale.ROOT);
+        String warning =
+                "The variable " + variable + " matches no option, and is ignored. Did you mean " + PREFIX + meant + "?";
+        boolean wouldCount = origin(option).compareTo(Origin.ENVIRONMENT) > 0;
+        if (wouldCount && option.equals("namespace")) {
+            doubt(
+                    option,
+                    warning,
+                    "The variable " + variable + " is not " + PREFIX + meant
+                            + ", so this node would not exclude the nodes that have that namespace. Correct it."
+                            + " If other nodes already run with this spelling, stop them first, or two copies will run.");
+        } else if (wouldCount && CHOICES.contains(option)) {
+            doubtFallback(warning, "the variable " + variable + " is not " + PREFIX + meant);
+        } else {
+            warn(warning);
         }
     }
 

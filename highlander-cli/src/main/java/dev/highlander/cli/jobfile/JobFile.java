@@ -9,8 +9,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A job file as it was read.
@@ -57,11 +57,6 @@ public record JobFile(Path path, List<JobDefinition> entries, List<String> error
         return entries.stream().filter(JobDefinition::isEnabled).toList();
     }
 
-    /** Lines like those of {@link #errors}, which do not refuse the file. */
-    public List<String> warnings() {
-        return undeclared(key -> true, "has no schedule, so it runs as a daemon");
-    }
-
     /** Warns of the jobs whose remote work can go on after a stop. */
     public static List<String> remoteWorkWarnings(List<JobDefinition> jobs) {
         Map<String, List<String>> commands = new LinkedHashMap<>();
@@ -75,16 +70,11 @@ public record JobFile(Path path, List<JobDefinition> entries, List<String> error
                 .filter(job -> job.timing().isPresent())
                 .map(job -> job.key().normal())
                 .collect(Collectors.toSet());
-        return errors.isEmpty()
-                ? undeclared(scheduled::contains, "has lost its schedule, and would become a daemon")
-                : errors;
-    }
-
-    private List<String> undeclared(Predicate<Key> among, String what) {
-        return entries.stream()
-                .filter(job -> job.isUndeclaredDaemon() && among.test(job.key().normal()))
-                .map(job -> lineAbout(job, undeclared(job, what)))
-                .toList();
+        Stream<String> lost = entries.stream()
+                .filter(job ->
+                        job.isUndeclaredDaemon() && scheduled.contains(job.key().normal()))
+                .map(job -> lineAbout(job, undeclared(job, "has lost its schedule, and would become a daemon")));
+        return Stream.concat(errors.stream(), lost).toList();
     }
 
     static String undeclared(JobDefinition job, String what) {

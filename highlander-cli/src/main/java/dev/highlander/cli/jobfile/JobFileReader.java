@@ -1,6 +1,7 @@
 package dev.highlander.cli.jobfile;
 
 import dev.highlander.cli.input.PrintableText;
+import dev.highlander.internal.settings.PlaceCheck;
 import dev.highlander.lock.Key;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -26,6 +27,9 @@ final class JobFileReader {
     private final List<JobDefinition> jobs = new ArrayList<>();
     private final Map<String, Yaml.Text> keys = new HashMap<>();
     private final Set<Path> environmentFiles = new HashSet<>();
+    /** The jobs that need a schedule or a {@code restart} of their own. With {@code same-machine}, all jobs do. */
+    private final Set<Key> mustDeclare = new HashSet<>();
+
     private Section defaults = new Section();
     private int words;
     private long size;
@@ -46,6 +50,7 @@ final class JobFileReader {
             }
             documents.forEach(reader::document);
             reader.checkSameMachine();
+            reader.refuseUndeclared();
         } catch (Refusal e) {
             errors.add(e.line, e.text());
         }
@@ -96,8 +101,36 @@ final class JobFileReader {
         }
         size += entries.size() + (shared == null ? 0 : shared.value().size() * count);
         YamlTree.checkSize(size, line);
+        int first = jobs.size();
         entries.pairs().forEach(this::job);
+        noteUndeclared(jobs.subList(first, jobs.size()));
         hasSameMachine |= defaults.has(Setting.SAME_MACHINE);
+    }
+
+    /** A default of {@code restart} says nothing about a job that stands among scheduled ones. */
+    private void noteUndeclared(List<JobDefinition> ofDocument) {
+        boolean hasOnlyDaemons = defaults.get(Setting.RESTART).isPresent()
+                && ofDocument.stream().allMatch(job -> job.timing().isEmpty());
+        if (!hasOnlyDaemons) {
+            ofDocument.stream()
+                    .filter(JobDefinition::isEnabled)
+                    .map(JobDefinition::key)
+                    .forEach(mustDeclare::add);
+        }
+    }
+
+    /** Waits until the other errors are fixed, because one of them may be a misspelt schedule. */
+    private void refuseUndeclared() {
+        boolean sharesMachines = hasSameMachine
+                || jobs.stream().anyMatch(job -> job.sameMachine().isPresent());
+        boolean isOtherwiseValid = errors.isEmpty();
+        for (JobDefinition job : jobs) {
+            if (job.isUndeclaredDaemon() && (sharesMachines || (isOtherwiseValid && mustDeclare.contains(job.key())))) {
+                errors.add(
+                        job.line(),
+                        JobFile.undeclared(job, "has no schedule, so it would run in a loop like a daemon"));
+            }
+        }
     }
 
     private void checkSameMachine() {
@@ -119,14 +152,6 @@ final class JobFileReader {
                                 + ", but has other preferred-nodes or avoided-nodes. Give both the same, for example in defaults.");
             }
         }));
-        // No file of 0.3.0 has same-machine, so this error refuses no file that used to run.
-        if (!firsts.isEmpty() || hasSameMachine) {
-            jobs.stream()
-                    .filter(JobDefinition::isUndeclaredDaemon)
-                    .forEach(job -> errors.add(
-                            job.line(),
-                            JobFile.undeclared(job, "has no schedule, and does not say that it is a daemon")));
-        }
     }
 
     private void defaults(Yaml value) {
@@ -186,6 +211,7 @@ final class JobFileReader {
     private Key key(Yaml.Text name, boolean isScheduled) {
         try {
             Key key = Key.parse(name.text());
+            PlaceCheck.scope("name of the job", name.text());
             if (isScheduled && !(key instanceof Key.Named)) {
                 errors.add(name.line(), "The name of a scheduled job can't be a numeric key. Use a text name.");
             }

@@ -4,6 +4,7 @@ import dev.highlander.cli.input.Converters;
 import dev.highlander.cli.input.Durations;
 import dev.highlander.cli.input.PrintableText;
 import dev.highlander.cli.shell.ShellWord;
+import dev.highlander.internal.settings.PlaceCheck;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.Schedule;
 import dev.highlander.lock.Key;
@@ -277,6 +278,7 @@ final class Values {
                     text,
                     "is not a name. Give the jobs that belong together a name such as billing, or cancel a default with \"\".");
         }
+        PlaceCheck.scope("name", text);
         return key.normal();
     }
 

@@ -56,9 +56,10 @@ final class ClusterOptions {
             names = "--quorum",
             paramLabel = "N",
             order = 19,
-            description = "In a cluster: how many nodes have to see each other for a command to run: more than half"
-                    + " of all, 2 of 3. Each process counts as a node. With a quorum, two copies never run at once."
-                    + " Default: no quorum, so each side of a network split runs a copy.")
+            description =
+                    "In a cluster: how many nodes have to see each other for a command to run: more than half"
+                            + " of all, 2 of 3. Each process counts as a node. With a quorum, two copies never run at once."
+                            + " With 0, each side of a network split runs a copy. Required, unless --bind is a loopback address.")
     private @Nullable Integer quorum;
 
     @Option(

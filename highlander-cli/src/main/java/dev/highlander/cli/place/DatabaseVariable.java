@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 
 /** The variable DATABASE_URL, which names a Postgres if no option names a lock service. */
 final class DatabaseVariable {
-    static final String NAME = "DATABASE_URL";
+    static final String NAME = Settings.FALLBACK;
 
     /** The variable that overrides DATABASE_URL for highlander only. DATABASE_URL itself belongs to the user's service. */
     private static final String OWN = "HIGHLANDER_POSTGRES";
@@ -22,18 +22,25 @@ final class DatabaseVariable {
     /**
      * Returns the value of DATABASE_URL.
      *
-     * @throws FailedException if the variable is not set, or blank
+     * @throws FailedException if the variable is not set, or if a node would use it although another lock service may be meant
      */
     static String read(Map<String, String> environment, Settings settings) {
-        if (environment.containsKey("HIGHLANDER_URL")) {
-            settings.warn("HIGHLANDER_URL is for Spring Boot, and has no effect here. Set HIGHLANDER_LOCKS too.");
+        String url = environment.getOrDefault(NAME, "");
+        String ofSpring = environment.get("HIGHLANDER_URL");
+        if (ofSpring != null) {
+            String warning = "HIGHLANDER_URL is for Spring Boot, and has no effect here. Set HIGHLANDER_LOCKS too.";
+            if (url.isBlank() || ofSpring.isBlank() || ofSpring.strip().equals(url.strip())) {
+                settings.warn(warning);
+            } else {
+                settings.doubtFallback(warning, "HIGHLANDER_URL is only for Spring Boot");
+            }
         }
         if (!isSet(environment)) {
             throw FailedException.usage("No lock service is configured. Give --locks URL, set " + NAME
                     + " in the environment, or give --locks file: for this machine alone." + hintAtOthers(environment));
         }
-        String url = environment.getOrDefault(NAME, "");
-        settings.checkVariables(NAME, UnresolvedVariable.Kind.URL, url);
+        settings.checkVariables(NAME, NAME, UnresolvedVariable.Kind.URL, url);
+        settings.refuseDoubts(NAME::equals);
         return url;
     }
 

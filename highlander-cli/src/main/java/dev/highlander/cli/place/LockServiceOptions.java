@@ -34,7 +34,7 @@ public final class LockServiceOptions extends Settings.Aware {
             description = {
                 "The lock service, such as postgres://user@host/database. Default: the Postgres of DATABASE_URL.",
                 "Others are jdbc:mysql://host/database, kubernetes:, redis://host?servers=1, mongodb://host/database,"
-                        + " cluster://NAME?peers=HOST:PORT, file:///DIR, and those in the folder of --drivers."
+                        + " cluster://NAME?peers=HOST:PORT&quorum=2, file:///DIR, and those in the folder of --drivers."
             })
     private @Nullable String locks;
 
@@ -193,6 +193,19 @@ public final class LockServiceOptions extends Settings.Aware {
     /** Whether an option or DATABASE_URL names a lock service. */
     public boolean isGiven(Map<String, String> environment) {
         return !given().isEmpty() || DatabaseVariable.isSet(environment);
+    }
+
+    /** Refuses settings that leave in doubt where the keys are. Those of a lock service that is not in use get a warning. */
+    public void refuseDoubtfulPlace(Map<String, String> environment) {
+        settings.refuseDoubts(subject -> switch (subject) {
+            case "namespace", "key" -> true;
+            case "directory" -> isLocal();
+            case "jdbc-schema" -> is("jdbc");
+            case "ledger" -> is("postgres");
+            case "secret" -> is("cluster") && !settings.outranks("secret-file", "secret");
+            case Settings.FALLBACK -> given().isEmpty() && DatabaseVariable.isSet(environment);
+            default -> subject.equals(chosen());
+        });
     }
 
     /**

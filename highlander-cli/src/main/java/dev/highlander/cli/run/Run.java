@@ -19,7 +19,6 @@ import dev.highlander.supervisor.Exit;
 import dev.highlander.supervisor.Exit.Kind;
 import java.net.URI;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -95,9 +94,8 @@ public final class Run {
     }
 
     /** Makes {@code server} show the state of this run. */
-    public void answerAt(StatusServer server, Namespace namespace, List<String> problemsOfSettings) {
-        page = new StatusPage(
-                new StatusPage.Facts(key.toString(), namespace.name(), launch.program(), problemsOfSettings), locks);
+    public void answerAt(StatusServer server, Namespace namespace) {
+        page = new StatusPage(new StatusPage.Facts(key.toString(), namespace.name(), launch.program()), locks);
         metrics = new MetricsPage(locks);
         server.show(page, metrics);
     }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** The state of a run, as JSON. It is built from events, and needs no I/O. */
 final class StatusPage implements SingletonListener, StatusServer.Page {
     /** The facts of a run that never change. */
-    record Facts(String key, String namespace, String program, List<String> problemsOfSettings) {}
+    record Facts(String key, String namespace, String program) {}
 
     private final Facts facts;
     private final Locks locks;
@@ -55,7 +55,7 @@ final class StatusPage implements SingletonListener, StatusServer.Page {
 
     @Override
     public Map<String, @Nullable Object> health() {
-        return health.fields(singleton.stream().toList(), facts.problemsOfSettings);
+        return health.fields(singleton.stream().toList(), List.of());
     }
 
     /** A run is ready when its command runs here. */

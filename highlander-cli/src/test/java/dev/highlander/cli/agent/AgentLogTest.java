@@ -19,7 +19,7 @@ class AgentLogTest extends Agents {
     @Test
     void a_failure_is_an_error_and_each_line_about_a_job_has_its_key() throws Exception {
         write("""
-                absent: {command: no-such-program}
+                absent: {command: no-such-program, restart: always}
                 relay: {shell: 'exit 4', restart: never}
                 backup: {shell: 'exit 3', schedule: '0 0 29 2 *'}
                 hangs: {shell: 'sleep 600', schedule: '0 0 29 2 *', time-limit: 100ms}
@@ -62,7 +62,7 @@ class AgentLogTest extends Agents {
 
     @Test
     void an_agent_reports_the_listen_of_its_url_and_that_nohup_prevents_reloads() throws Exception {
-        write("relay: {shell: 'true'}");
+        write("relay: {shell: 'true', restart: always}");
 
         Wrapper agent = agentBy(List.of("nohup"), "a", "--locks", "redis://127.0.0.1:" + Ports.take() + "?listen=auto");
 

@@ -55,7 +55,7 @@ class AgentTablesTest extends Agents {
     @Test
     void output_needs_a_right_of_its_own_and_an_opt_out_removes_it() throws Exception {
         execute(String.join(";", PostgresLedger.jobRecords("public", List.of(role))));
-        String job = "relay: {shell: 'printf \"se\\\\0cret\\\\n\"; exec sleep 600', keep-output: %s}";
+        String job = "relay: {shell: 'printf \"se\\\\0cret\\\\n\"; exec sleep 600', keep-output: %s, restart: always}";
         String report = "\nreport: {shell: 'trap \"echo last words; exit\" TERM; echo up; sleep 600 & wait',"
                 + " schedule: '0 0 29 2 *'}";
         write(job.formatted(true) + report);

@@ -8,6 +8,7 @@ import dev.highlander.cli.guard.Tree;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -26,6 +27,7 @@ class DaemonsTest extends Agents {
         write("""
                 relay:
                   shell: echo "$HIGHLANDER_KEY|$GIVEN|$FROM_FILE|$SECRET$HIGHLANDER_LOCAL|$PWD"; echo oops >&2; cat; exec sleep 600
+                  restart: always
                   environment: {GIVEN: no}
                   environment-file: DIR/relay.env
                   working-directory: DIR
@@ -45,8 +47,10 @@ class DaemonsTest extends Agents {
 
     @Test
     void a_reload_changes_what_has_changed_and_a_broken_file_changes_nothing() throws Exception {
-        String stays = "stays: {shell: 'echo $$; exec sleep 600'}\n";
-        write(stays + "changes: {shell: 'echo old $$; exec sleep 600'}\ngoes: {shell: 'echo $$; exec sleep 600'}\n");
+        String stays = "stays: {shell: 'echo $$; exec sleep 600', restart: always}\n";
+        write(
+                stays
+                        + "changes: {shell: 'echo old $$; exec sleep 600', restart: always}\ngoes: {shell: 'echo $$; exec sleep 600', restart: always}\n");
         Wrapper agent = agent("a", "--http", "0");
         ProcessHandle staying = processOf(agent.awaitOut("stays: "));
         ProcessHandle old = processOf(agent.awaitOut("changes: old"));
@@ -59,7 +63,9 @@ class DaemonsTest extends Agents {
         assertThat(get(agent, "/health")).contains("\"healthy\":true", "refused");
         assertThat(List.of(staying, old, going)).allMatch(Tree::lives);
 
-        write(stays + "changes: {shell: 'echo new $$; exec sleep 600'}\nabsent: {command: [no-such-program]}\n");
+        write(
+                stays
+                        + "changes: {shell: 'echo new $$; exec sleep 600', restart: always}\nabsent: {command: [no-such-program], restart: always}\n");
         agent.signal("HUP");
         agent.awaitOut("changes: new");
         going.onExit().get(2, TimeUnit.MINUTES);
@@ -86,9 +92,9 @@ class DaemonsTest extends Agents {
     @Test
     void a_job_that_floods_or_kills_its_group_harms_no_other() throws Exception {
         write("""
-                flood: {command: ['yes']}
-                killer: {shell: 'kill 0', backoff: 100ms}
-                quiet: {shell: 'echo up $$; until [ -e DIR/go ]; do sleep 0.1; done; echo heard; exec sleep 600'}
+                flood: {command: ['yes'], restart: always}
+                killer: {shell: 'kill 0', backoff: 100ms, restart: always}
+                quiet: {shell: 'echo up $$; until [ -e DIR/go ]; do sleep 0.1; done; echo heard; exec sleep 600', restart: always}
                 """);
         String slowReader = "while read -r line; do if [ \"$line\" != 'flood: y' ]; then echo \"$line\";"
                 + " elif ((++n % 1000 == 0)); then sleep 0.2; fi; done";
@@ -125,6 +131,28 @@ class DaemonsTest extends Agents {
         Files.setPosixFilePermissions(Path.of(jobFile()), PosixFilePermissions.fromString("rw-rw-rw-"));
         Wrapper text = startBy(List.of("sh", "-c", "exec \"$@\" <\"$0\"", jobFile()), "agent", "--check", "-");
         assertThat(text.await()).as("%s", text).isZero();
+    }
+
+    @Test
+    void a_reload_below_a_link_reads_the_release_that_the_link_now_names() throws Exception {
+        for (String release : List.of("first", "second")) {
+            write("relay: {shell: 'echo " + release + "; exec sleep 600', restart: always}");
+            Path folder = Files.createDirectory(
+                    directory.resolve(release),
+                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            Files.move(Path.of(jobFile()), folder.resolve("jobs.yaml"));
+        }
+        Path current = Files.createSymbolicLink(directory.resolve("current"), Path.of("first"));
+        List<String> shell = new ArrayList<>(List.of("sh", "-c", "cd \"$0\" && exec \"$@\"", current.toString()));
+        shell.addAll(WITH_HUP);
+        Wrapper agent = startBy(shell, "agent", "--output-directory", outputOf("a"), "jobs.yaml");
+        agent.awaitOut("relay: first");
+
+        Files.delete(current);
+        Files.createSymbolicLink(current, Path.of("second"));
+        agent.signal("HUP");
+
+        assertThat(agent.awaitOut("relay: second")).isNotEmpty();
     }
 
     @ParameterizedTest

@@ -56,6 +56,7 @@ class OtherUsersTest extends Agents {
                 """);
         write("""
                 web:
+                  restart: always
                   user: nobody
                   shell: echo opened >/dev/stderr && echo >/dev/stdout && note command; touch up; exec sleep 600
                   ready-when: 'command:test -e up && note ready'
@@ -75,7 +76,7 @@ class OtherUsersTest extends Agents {
                   working-directory: DIR/own
                   environment-file: DIR/web.env
                   environment: *variables
-                admin: {user: root, shell: 'echo "$(id -un) $LD_BIND_NOW"; exec sleep 600', environment: {LD_BIND_NOW: kept}}
+                admin: {user: root, shell: 'echo "$(id -un) $LD_BIND_NOW"; exec sleep 600', environment: {LD_BIND_NOW: kept}, restart: always}
                 """);
         Wrapper agent = agentBy(List.of("env", "PATH=" + tools + ":" + System.getenv("PATH")), "a");
         assertThat(agent.awaitOut("admin: ")).isEqualTo("admin: root kept");
@@ -130,6 +131,7 @@ class OtherUsersTest extends Agents {
     void the_guard_kills_a_process_whose_name_looks_like_the_state_of_a_zombie() throws Exception {
         write("""
                 odd:
+                  restart: always
                   user: nobody
                   shell: setsid sh -c 'printf "a) Z\\nb" >/proc/$$/comm; echo up $$; kill -STOP $$' & exec sleep 600
                 """);
@@ -147,7 +149,8 @@ class OtherUsersTest extends Agents {
     void the_check_reads_a_program_with_the_rights_of_its_user() throws Exception {
         Files.createSymbolicLink(own.resolve("link"), file(directory.resolve("closed"), "rwx------", "#!/of-root\n"));
         file(own.resolve("open"), "rwxr-xr-x", "#!/of-nobody\n");
-        write("link: {user: nobody, command: [DIR/own/link]}\nopen: {user: nobody, command: [DIR/own/open]}");
+        write(
+                "link: {user: nobody, command: [DIR/own/link], restart: always}\nopen: {user: nobody, command: [DIR/own/open], restart: always}");
 
         assertThat(InProcess.output(Map.of(), 64, "agent", "--check", jobFile()))
                 .contains("/of-nobody")

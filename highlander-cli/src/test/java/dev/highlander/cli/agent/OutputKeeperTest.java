@@ -53,7 +53,7 @@ class OutputKeeperTest {
     /** Loads a file with this many jobs, and returns the first. */
     private JobDefinition load(int count, boolean keepsOutput) throws IOException {
         StringBuilder yaml = new StringBuilder("defaults: {keep-output: " + keepsOutput + "}\njobs:\n");
-        IntStream.range(0, count).forEach(i -> yaml.append("  job-" + i + ": {shell: date}\n"));
+        IntStream.range(0, count).forEach(i -> yaml.append("  job-" + i + ": {shell: date, restart: always}\n"));
         List<JobDefinition> jobs = JobFile.read(Files.writeString(directory.resolve("jobs.yaml"), yaml), false)
                 .jobs();
         keeper.jobs(jobs);

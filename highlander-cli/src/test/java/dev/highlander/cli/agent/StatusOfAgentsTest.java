@@ -33,7 +33,7 @@ class StatusOfAgentsTest extends Agents {
     @Test
     void the_status_has_every_job_and_the_differences_of_living_agents() throws Exception {
         String common = STAYS + """
-                nowhere: {command: [secret-program]}
+                nowhere: {command: [secret-program], restart: always}
                 once: {shell: 'exit 3', restart: never}
                 """;
         write(common + "backup: {shell: 'echo 1', " + SELDOM + "}\nold: {shell: 'true', " + SELDOM + "}");

@@ -430,7 +430,7 @@ class UnseenAlertsTest {
     @Test
     void an_agent_reports_its_file_its_jobs_its_output_and_its_pings() throws Exception {
         String good = "defaults: {user: " + System.getProperty("user.name") + "}\njobs:\n"
-                + "  relay: {command: sleep 600, keep-output: false}\n";
+                + "  relay: {command: sleep 600, keep-output: false, restart: always}\n";
         Path jobs = Files.writeString(directory.resolve("jobs.yaml"), good);
         Files.setPosixFilePermissions(jobs, PosixFilePermissions.fromString("rw-------"));
         CommandNode agent = new CommandNode(files(), jobs, jobs.resolve("not-a-directory"));
@@ -444,7 +444,7 @@ class UnseenAlertsTest {
         timeline.then(ofMinutes(1), refused);
         timeline.then(ofMinutes(10), refused).fires("HighlanderNodeProblem FILE_REFUSED");
 
-        Files.writeString(jobs, good + "  absent: {command: no-such-program}\n");
+        Files.writeString(jobs, good + "  absent: {command: no-such-program, restart: always}\n");
         agent.reload();
         timeline.then(
                         ofMinutes(10),

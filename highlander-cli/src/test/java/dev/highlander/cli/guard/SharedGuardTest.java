@@ -20,7 +20,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("thorough")
 class SharedGuardTest extends Agents {
     private static String job(String key) {
-        return key + ":\n  grace: 200ms\n  shell: |\n" + Tree.script().indent(4);
+        return key + ":\n  restart: always\n  grace: 200ms\n  shell: |\n"
+                + Tree.script().indent(4);
     }
 
     private Wrapper agent(GuardChoice means) throws IOException, InterruptedException {

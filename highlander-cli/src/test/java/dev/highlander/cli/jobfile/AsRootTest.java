@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** An agent that runs as root must not run what another user has written. */
 @NeedsUnix
 class AsRootTest {
-    private static final String JOBS = "jobs:\n  a:\n    shell: x\n    user: app\n";
+    private static final String JOBS = "jobs:\n  a:\n    shell: x\n    every: 1h\n    user: app\n";
 
     @TempDir
     private Path temporary;
@@ -46,7 +46,8 @@ class AsRootTest {
 
     @Test
     void a_job_needs_a_user() throws IOException {
-        Files.writeString(file, "defaults: {user: app}\njobs:\n  a: {shell: x}\n  b: {shell: x, user: ''}\n");
+        Files.writeString(
+                file, "defaults: {user: app, restart: always}\njobs:\n  a: {shell: x}\n  b: {shell: x, user: ''}\n");
 
         assertThat(errors(file)).hasLineCount(1).contains(":4: The job \"b\" has no user");
         assertThat(JobFile.read(file, false).errors()).isEmpty();
@@ -101,7 +102,7 @@ class AsRootTest {
                 .containsEntry("A", "b");
         giveAway(variables);
 
-        assertThat(errors(file)).contains(":5: The environment file " + variables, "belongs to 4711");
+        assertThat(errors(file)).contains(":6: The environment file " + variables, "belongs to 4711");
         assertThatIOException()
                 .isThrownBy(() -> EnvironmentFile.read(variables, true))
                 .withMessageContaining("belongs to 4711");

@@ -110,6 +110,7 @@ class JobFileTest {
     void values_stay_as_they_were_typed() throws IOException {
         JobDefinition job = jobs(job("""
                 command: [x, no, 027, 1.10, null, ~, ""]
+                restart: always
                 environment: {A: no, B: 027, C: "", D: $HOME}
                 keep-output: No
                 on-loss: KILL""")).get(0);
@@ -122,7 +123,7 @@ class JobFileTest {
 
     @Test
     void a_command_in_one_line_is_split_as_a_shell_would() throws IOException {
-        assertThat(jobs(job("command: relay --name 'a b' \"c\\\"d\" e\\ f '$x' # why"))
+        assertThat(jobs(job("every: 1h\ncommand: relay --name 'a b' \"c\\\"d\" e\\ f '$x' # why"))
                         .get(0)
                         .words())
                 .containsExactly("relay", "--name", "a b", "c\"d", "e f", "$x");
@@ -135,11 +136,11 @@ class JobFileTest {
                   environment: {A: "1", B: "2"}
                   ping: http://monitor.example/
                   time-limit: 1h
-                  restart: on-failure
+                  restart: always
                   backoff: 7s
                   ready-timeout: 9s
                 jobs:
-                  daemon: &daemon {shell: x, environment: {B: "3"}}
+                  daemon: &daemon {shell: x, restart: on-failure, environment: {B: "3"}}
                   once: {<<: *daemon, restart: never, environment: ""}
                   nightly: {shell: x, schedule: "@daily", ping: "", time-limit: 0}
                 """);
@@ -157,12 +158,11 @@ class JobFileTest {
 
     /** Bash replaces itself with a single command, so the worker does get the signal. */
     @Test
-    void term_to_first_gives_no_warning_for_a_script_without_exec() throws IOException {
+    void term_to_first_is_valid_for_a_script_without_exec() throws IOException {
         String text = job("restart: always\nterm-to: first\ncommand: [bash, -c, worker]");
         JobFile file = read(text.getBytes(StandardCharsets.UTF_8));
 
         assertThat(file.errors()).isEmpty();
-        assertThat(file.warnings()).isEmpty();
     }
 
     @Test
@@ -279,6 +279,10 @@ class JobFileTest {
                 arguments(job("shell: x") + "  a: {shell: y}\n", 4, "already in line 2"),
                 arguments(job("shell: x") + "  A\u200b: {shell: y}\n", 4, "looks like the job in line 2"),
                 arguments("jobs:\n  '#1': {shell: x, schedule: '@daily'}\n", 2, "can't be a numeric key"),
+                arguments(job("shell: x\n# every: 1h"), 2, "restart: always"),
+                arguments(job("shell: x\nevry: 1h"), 4, "Did you mean every?"),
+                arguments("jobs:\n  a-${STAGE}: {shell: x, every: 1h}\n", 2, "unresolved variable ${STAGE}"),
+                arguments(job("shell: x\nevery: 1h\nsame-machine: $(STAGE)"), 5, "unresolved variable $(STAGE)"),
                 arguments(job("user: u"), 2, "nothing to run"),
                 arguments(job("shell:\tx"), 3, "has a tab"),
                 arguments(job("shell:x\nuser: u"), 3, "no colon and space"),
@@ -408,8 +412,8 @@ class JobFileTest {
     void an_emoji_may_stand_anywhere_in_a_long_file() throws IOException {
         String comment = "\ud83d\ude00".repeat(40_000) + "\n";
 
-        assertThat(jobs("#" + comment + job("shell: x"))).hasSize(1);
-        assertThat(jobs("# " + comment + job("shell: x"))).hasSize(1);
+        assertThat(jobs("#" + comment + job("shell: x\nevery: 1h"))).hasSize(1);
+        assertThat(jobs("# " + comment + job("shell: x\nevery: 1h"))).hasSize(1);
     }
 
     @Test
@@ -428,9 +432,10 @@ class JobFileTest {
 
     @Test
     void a_job_that_loses_its_schedule_does_not_become_a_daemon() throws IOException {
-        JobFile slip = fileWith("# every: 1h");
+        JobFile slip =
+                read(("defaults: {restart: always}\n" + job("shell: x\n# every: 1h")).getBytes(StandardCharsets.UTF_8));
 
-        assertThat(slip.warnings()).singleElement().asString().contains("a schedule", "restart: always");
+        assertThat(fileWith("# every: 1h").errorsAfter(fileWith("every: 1h"))).hasSize(1);
         assertThat(slip.errorsAfter(slip)).isEmpty();
         assertThat(slip.errorsAfter(fileWith("every: 1h"))).hasSize(1);
         assertThat(slip.errorsAfter(fileWith("every: 1h\nenabled: false"))).hasSize(1);
@@ -438,9 +443,18 @@ class JobFileTest {
                 .hasSize(1);
 
         JobFile daemon = fileWith("restart: always");
-        assertThat(daemon.warnings()).isEmpty();
         assertThat(daemon.errorsAfter(fileWith("every: 1h"))).isEmpty();
         assertThat(daemon.jobs().get(0).hash()).isEqualTo(slip.jobs().get(0).hash());
+    }
+
+    @Test
+    void a_default_of_restart_counts_only_in_a_document_without_scheduled_jobs() throws IOException {
+        String daemons = "defaults: {restart: always}\njobs:\n  relay: {shell: x}\n";
+        String report = "  report: {shell: x, every: 1h}\n";
+
+        assertThat(errors(daemons + report)).singleElement().asString().startsWith("jobs.yaml:3: ");
+        assertThat(jobs(daemons + "---\njobs:\n" + report + "  later: {shell: x, enabled: false}\n"))
+                .hasSize(2);
     }
 
     @Test

@@ -52,7 +52,7 @@ class AgentsPageTest extends Agents {
     }
 
     private Wrapper agentWithPage(String... options) throws IOException, InterruptedException {
-        write("relay: {shell: 'echo secret output; exec sleep 600'}");
+        write("relay: {shell: 'echo secret output; exec sleep 600', restart: always}");
         Wrapper agent = listen(agent(
                 "a", Stream.concat(Stream.of("--http", "0"), Stream.of(options)).toArray(String[]::new)));
         await().atMost(2, TimeUnit.MINUTES)
@@ -187,7 +187,7 @@ class AgentsPageTest extends Agents {
     void wrong_options_are_refused_at_the_start() throws Exception {
         Map<String, String> local =
                 Map.of("HIGHLANDER_LOCKS", directory.resolve("locks").toUri().toString(), "HIGHLANDER_HTTP", "0");
-        write("relay: {shell: 'true'}");
+        write("relay: {shell: 'true', restart: always}");
 
         assertThat(InProcess.output(local, 64, "page", "--control")).contains("--control needs a password");
         assertThat(InProcess.output(local, 64, "page", "--token-file", tokenFile("short", "rw-------")))

@@ -12,7 +12,6 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,7 +24,7 @@ class HealthCheckMethodsTest {
     void a_standby_gives_each_method_of_a_check_the_same_status(String path, int status, @TempDir Path directory)
             throws IOException {
         StatusServer server = StatusServer.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-        StatusPage.Facts facts = new StatusPage.Facts("web", "default", "sh", List.of());
+        StatusPage.Facts facts = new StatusPage.Facts("web", "default", "sh");
         try (Locks locks = LocalLocks.open(directory.resolve("locks"))) {
             server.show(new StatusPage(facts, locks), new MetricsPage(locks));
 

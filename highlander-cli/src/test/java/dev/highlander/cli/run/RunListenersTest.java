@@ -72,7 +72,7 @@ class RunListenersTest {
                 launch,
                 narrator);
         StatusServer server = StatusServer.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-        run.answerAt(server, new Namespace("test"), List.of());
+        run.answerAt(server, new Namespace("test"));
         FutureTask<Integer> status = new FutureTask<>(() -> run.run(Duration.ZERO));
 
         new Thread(status, STARTER).start();

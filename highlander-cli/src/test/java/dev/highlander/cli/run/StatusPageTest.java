@@ -33,7 +33,7 @@ class StatusPageTest {
     private final StatusPage page = page(locks);
 
     private static StatusPage page(Locks locks) {
-        return new StatusPage(new StatusPage.Facts("job \"x\"", "default", "./relay.sh", List.of()), locks);
+        return new StatusPage(new StatusPage.Facts("job \"x\"", "default", "./relay.sh"), locks);
     }
 
     private void change(State from, State to) {

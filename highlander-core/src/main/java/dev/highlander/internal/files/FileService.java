@@ -1,5 +1,6 @@
 package dev.highlander.internal.files;
 
+import dev.highlander.internal.settings.PlaceCheck;
 import dev.highlander.lock.Bounds.Mishap;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Guarantee;
@@ -54,6 +55,10 @@ record FileService(Namespace namespace, @Nullable Path directory) implements Loc
 
     /** Opens the directory for each call, because there is no connection to keep. */
     private final class Visitor implements Access {
+        private LocalLocks openAs(Node visitor) {
+            return PlaceCheck.skipped(() -> open(visitor, defaultLease()));
+        }
+
         @Override
         public boolean storesAllRequests() {
             return true;
@@ -64,14 +69,14 @@ record FileService(Namespace namespace, @Nullable Path directory) implements Loc
             return new KeyDirectory() {
                 @Override
                 public List<Entry> read() throws InterruptedException {
-                    try (Locks locks = open(Node.here(), defaultLease())) {
+                    try (Locks locks = openAs(Node.here())) {
                         return Visitors.keyDirectory(locks).read();
                     }
                 }
 
                 @Override
                 public Roster roster() throws InterruptedException {
-                    try (Locks locks = open(Node.here(), defaultLease())) {
+                    try (Locks locks = openAs(Node.here())) {
                         return Visitors.keyDirectory(locks).roster();
                     }
                 }
@@ -80,7 +85,7 @@ record FileService(Namespace namespace, @Nullable Path directory) implements Loc
 
         @Override
         public Optional<Map<String, String>> notes() throws InterruptedException {
-            try (Locks locks = open(Node.here(), defaultLease())) {
+            try (Locks locks = openAs(Node.here())) {
                 return locks.notes().orElseThrow().load().toCompletableFuture().get();
             } catch (ExecutionException e) {
                 throw new LocksUnavailableException(
@@ -93,7 +98,7 @@ record FileService(Namespace namespace, @Nullable Path directory) implements Loc
         @Override
         public <T> T withJobRecords(Function<JobRecords, T> work) {
             Node visitor = Node.here();
-            try (LocalLocks locks = open(visitor, defaultLease())) {
+            try (LocalLocks locks = openAs(visitor)) {
                 return work.apply(new LocalJobRecords(locks.directory(), namespace, visitor.run(), true));
             }
         }
@@ -101,7 +106,7 @@ record FileService(Namespace namespace, @Nullable Path directory) implements Loc
         @Override
         public <T> T withMessages(Visit<T> exchange) throws InterruptedException {
             Node visitor = Node.here();
-            try (LocalLocks locks = open(visitor, defaultLease())) {
+            try (LocalLocks locks = openAs(visitor)) {
                 Optional<Problem> denied = new MessageFolder(locks.directory(), namespace, visitor.run()).problem();
                 if (denied.isPresent()) {
                     throw new LocksUnavailableException(denied.get().toString(), null);

@@ -6,16 +6,26 @@ import java.util.regex.Pattern;
 
 /**
  * A variable that nothing has replaced in the value of a setting, such as Spring's {@code ${STAGE}} or Kubernetes' {@code $(STAGE)}.
- * Callers report it but keep the value, because running nodes may rely on it.
+ * Its sentences name the setting, and show no part of a credential.
  *
- * @param message names the setting, the consequence and the remedy, and shows no part of a credential
- * @param isGuessableSecret whether a cluster's secret is nothing but that variable
+ * @param text the variable as it is written. Do not show it, because it may be part of a password
+ * @param warning for a program that takes the value literally
+ * @param harm why a node must not start with this value; empty if it may. {@link #REMEDY} follows it
  */
-public record UnresolvedVariable(String message, boolean isGuessableSecret) {
+public record UnresolvedVariable(String text, String warning, Optional<String> harm) {
+    /** Nodes that all lack the variable exclude each other, but not the first node that gets it. */
+    public static final String REMEDY =
+            "Set the variable. If other nodes already run without it, stop them first, or two copies will run.";
+
     private static final String NAME = "[A-Za-z_][\\w.\\[\\]-]*+";
     private static final Pattern VARIABLE =
             Pattern.compile("\\$\\{" + NAME + "(:[^}\\p{Cntrl}]*+)?}|\\$\\(" + NAME + "\\)");
     private static final Pattern SECRET_IN_URL = Pattern.compile("[?&]secret=(" + VARIABLE + ")(&|$)");
+
+    private static final String CREDENTIAL = "(?=[\\w.-]*?(?:user|password|pwd|secret))[\\w.-]++=";
+    /** The login before a host, and the parameters with a credential. Some drivers separate those with semicolons. */
+    private static final Pattern CREDENTIALS = Pattern.compile(
+            "(?i)(?<=(?<!file)://|:thin:)[^?]*@|[?&]" + CREDENTIAL + "[^&]*+|;" + CREDENTIAL + "[^;]*+");
 
     private static final String CORRECT = "Set the variable, or write the value itself.";
     private static final String STOP_ALL =
@@ -27,7 +37,7 @@ public record UnresolvedVariable(String message, boolean isGuessableSecret) {
                 false,
                 "so all nodes with this setting have the same name, and a drain of one drains them all. " + CORRECT),
         /** Decides which nodes exclude each other, as a namespace does. */
-        SCOPE(false, "so this node does not exclude the nodes that have the variable. " + STOP_ALL),
+        SCOPE(false, "so it leads to other keys than those of the nodes that have the variable. " + STOP_ALL),
         SECRET(true, "so this node can't join the nodes that have the variable. " + STOP_ALL),
         /** Names a lock service, and may contain a password or a secret. */
         URL(true, "so this node may not exclude the nodes that have the variable. " + STOP_ALL),
@@ -47,15 +57,44 @@ public record UnresolvedVariable(String message, boolean isGuessableSecret) {
 
     /** Returns the first variable in {@code value}. {@code setting} is the name under which the user has given that value. */
     public static Optional<UnresolvedVariable> find(String setting, Kind kind, String value) {
-        Matcher variable = VARIABLE.matcher(value);
-        if (!variable.find()) {
+        String text = firstIn(value).orElse(null);
+        if (text == null) {
             return Optional.empty();
         }
-        boolean isGuessable = (kind == Kind.SECRET && variable.group().equals(value.strip()))
-                || (kind == Kind.URL && SECRET_IN_URL.matcher(value.strip()).find());
-        String what = kind.hidesVariable ? "an unresolved variable" : "the unresolved variable " + variable.group();
-        String consequence = isGuessable ? "so anybody can guess the cluster's secret. " + STOP_ALL : kind.consequence;
+        String contains = setting + " contains "
+                + (kind.hidesVariable ? "an unresolved variable" : "the unresolved variable " + text);
+        String literally = contains + ". It is taken literally, ";
+        Matcher secret = SECRET_IN_URL.matcher(value.strip());
+        boolean isSecretOfUrl = kind == Kind.URL && secret.find();
+        if (isSecretOfUrl || (kind == Kind.SECRET && text.equals(value.strip()))) {
+            return Optional.of(new UnresolvedVariable(
+                    isSecretOfUrl ? secret.group(1) : text,
+                    literally + "so anybody can guess the cluster's secret. " + STOP_ALL,
+                    Optional.of(contains + ", so anybody could guess the cluster's secret.")));
+        }
+        Optional<String> inPlace = switch (kind) {
+            case SCOPE -> Optional.of(text);
+            case URL -> firstIn(CREDENTIALS.matcher(value).replaceAll(""));
+            default -> Optional.empty();
+        };
         return Optional.of(new UnresolvedVariable(
-                setting + " contains " + what + ". It is taken literally, " + consequence, isGuessable));
+                inPlace.orElse(text),
+                literally + kind.consequence,
+                inPlace.map(any -> contains + ", so this node would not exclude the nodes that have that variable.")));
+    }
+
+    private static Optional<String> firstIn(String value) {
+        Matcher variable = VARIABLE.matcher(value);
+        return variable.find() ? Optional.of(variable.group()) : Optional.empty();
+    }
+
+    /** The {@link #harm} and its remedy. */
+    public Optional<String> refusal() {
+        return harm.map(what -> what + " " + REMEDY);
+    }
+
+    @Override
+    public String toString() {
+        return warning;
     }
 }

@@ -150,7 +150,7 @@ final class ClusterDemo {
                     .on(place.channel)
                     .detection(Detection.QUICK)
                     .node(Node.named(place.name));
-            ClusterLocks locks = (quorum > 0 ? builder.quorum(quorum) : builder).join(cluster);
+            ClusterLocks locks = builder.quorum(quorum).join(cluster);
             AtomicInteger receipts = new AtomicInteger();
             var unused = locks.listenToOverlaps(overlap -> receipt(place.name, receipts, overlap));
             Highlander highlander = Highlander.with(locks)

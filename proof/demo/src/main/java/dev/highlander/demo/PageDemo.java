@@ -25,12 +25,15 @@ final class PageDemo {
     private static final String JOBS = """
             mail-relay:
               shell: 'while sleep 2; do echo "$(date +%T) sent 3 mails from $HIGHLANDER_NODE"; done'
+              restart: always
               preferred-nodes: [web-1]
             outbox-poller:
               shell: 'while sleep 2; do echo "$(date +%T) the outbox is empty"; done'
+              restart: always
               preferred-nodes: [web-2]
             search-indexer:
               shell: 'while sleep 2; do echo "$(date +%T) indexed 12 documents"; done'
+              restart: always
               preferred-nodes: [web-3]
             backup:
               shell: 'for table in orders customers invoices; do echo "dumping $table"; sleep 2; done; echo done'

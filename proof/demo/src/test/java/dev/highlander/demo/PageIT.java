@@ -36,15 +36,15 @@ class PageIT {
     private static final int LAST = Integer.MAX_VALUE;
     /** Each job has a preferred node, or the balance could move it while a test presses its button. */
     private static final String JOBS = """
-            relay: {command: [sleep, '3600'], preferred-nodes: [a]}
-            poller: {command: [sleep, '3600'], preferred-nodes: [b]}
+            relay: {command: [sleep, '3600'], preferred-nodes: [a], restart: always}
+            poller: {command: [sleep, '3600'], preferred-nodes: [b], restart: always}
             report: {shell: 'mkdir first-report && echo fine || sleep 3600', schedule: '@yearly', preferred-nodes: [a]}
             invoices:
               shell: |
                 printf '\\033[31mred\\033[0m \\033]0;title\\007%1$s\\n10%%%%\\r100%%%%\\nbell\\007 \\342\\200\\256gpj.exe\\n'; exit 3
               schedule: '@yearly'
               preferred-nodes: [a]
-            '%2$s': {command: [sleep, '3600'], preferred-nodes: ['%3$s']}
+            '%2$s': {command: [sleep, '3600'], preferred-nodes: ['%3$s'], restart: always}
             """.formatted(MARKUP, ODD_KEY, ODD_NODE);
 
     private final Belongings belongings = new Belongings();

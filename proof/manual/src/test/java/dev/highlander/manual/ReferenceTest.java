@@ -140,7 +140,7 @@ class ReferenceTest {
     private List<String> meaning(String defaults) throws IOException {
         JobFile file = JobFile.read(Files.writeString(directory.resolve("jobs.yaml"), defaults + """
                 jobs:
-                  daemon: {shell: x, ready-when: "line:up"}
+                  daemon: {shell: x, restart: always, ready-when: "line:up"}
                   scheduled: {shell: x, schedule: "@daily"}
                   retried: {shell: x, schedule: "@daily", retries: 1}
                 """), false);

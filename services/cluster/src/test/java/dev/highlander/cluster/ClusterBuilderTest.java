@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.highlander.lock.Lease;
+import dev.highlander.lock.Namespace;
 import java.time.Duration;
 import java.util.Collections;
 import org.junit.jupiter.api.Test;
@@ -34,6 +35,31 @@ class ClusterBuilderTest {
     void a_node_that_others_may_not_find_says_where_it_has_searched() {
         assertThat(expected("127.0.0.1:7900")).isEqualTo("127.0.0.1:7900 to 7907 and localhost:7800 to 7807");
         assertThat(expected("127.0.0.1:7807")).as("found by all others").isNull();
+    }
+
+    @Test
+    void a_node_beyond_loopback_must_state_its_quorum() {
+        ClusterBuilder open = ClusterLocks.builder()
+                .bind("192.0.2.1:7800")
+                .peers("192.0.2.1:7800")
+                .insecure();
+
+        assertThatThrownBy(() -> open.join("c"))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContainingAll("quorum", "2 of 3", "0");
+        assertThat(open.quorum(0).guarantee()).isEqualTo(ClusterLocks.builder().guarantee());
+    }
+
+    @Test
+    void an_unresolved_variable_is_refused_in_a_name_and_as_the_whole_secret() {
+        assertThatThrownBy(() -> ClusterLocks.builder().join("$(STAGE)")).hasMessageContaining("$(STAGE)");
+        assertThatThrownBy(() -> ClusterLocks.builder()
+                        .namespace(new Namespace("${STAGE}"))
+                        .join("c"))
+                .hasMessageContaining("${STAGE}");
+        assertThatThrownBy(
+                        () -> ClusterLocks.builder().secret("${CLUSTER_SECRET}").join("c"))
+                .hasMessageContaining("guess");
     }
 
     @Test

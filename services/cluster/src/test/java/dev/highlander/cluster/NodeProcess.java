@@ -153,7 +153,7 @@ final class NodeProcess implements AutoCloseable {
                 .peers(addresses)
                 .timings(Boolean.parseBoolean(args[4]) ? Loopback.PATIENT : Detection.QUICK.timings())
                 .node(Node.named("node-" + args[1]));
-        ClusterLocks locks = (quorum > 0 ? builder.quorum(quorum) : builder).join(args[0]);
+        ClusterLocks locks = builder.quorum(quorum).join(args[0]);
         Highlander highlander = Highlander.with(locks).whenStuck(WhenStuck.REPORT);
         sayMembers(locks);
         Map<String, Singleton> open = new HashMap<>();

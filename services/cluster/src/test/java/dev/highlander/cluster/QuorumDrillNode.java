@@ -30,7 +30,7 @@ final class QuorumDrillNode {
                 .detection(Detection.QUICK)
                 .node(Node.named("node-" + args[2]));
         builder.lease(Lease.of(Duration.ofSeconds(Integer.parseInt(args[3]))));
-        ClusterLocks locks = (quorum > 0 ? builder.quorum(quorum) : builder).join(args[0]);
+        ClusterLocks locks = builder.quorum(quorum).join(args[0]);
         NodeProcess.sayMembers(locks);
         Highlander highlander = Highlander.with(locks).whenStuck(WhenStuck.REPORT);
         CountDownLatch never = new CountDownLatch(1);

@@ -48,7 +48,6 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.DependsOn;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Role;
@@ -86,18 +85,18 @@ public class HighlanderAutoConfiguration {
 
     @Bean(destroyMethod = "close")
     @ConditionalOnMissingBean
-    @DependsOn(PlaceholderCheck.BEAN) // its warnings may explain why the locks do not open
     Locks highlanderLocks(
             HighlanderProperties properties,
             ConfigurableListableBeanFactory beans,
             Environment environment,
+            PlaceholderCheck placeholders,
             ObjectProvider<ApplicationDatabases> databases) {
         if (!properties.enabled()) {
             return new SwitchedOffLocks();
         }
         List<ApplicationDatabase> all =
                 databases.stream().flatMap(each -> each.all().stream()).toList();
-        return new LocksFactory(properties, beans, environment, all).open();
+        return placeholders.open(() -> new LocksFactory(properties, beans, environment, all).open());
     }
 
     /** Static, because a post-processor must exist before all other beans. */
@@ -174,7 +173,8 @@ public class HighlanderAutoConfiguration {
 
     @Bean(destroyMethod = "close")
     LocksWatch highlanderLocksWatch(Locks locks, HighlanderProperties properties, PlaceholderCheck placeholders) {
-        return new LocksWatch(locks, properties.health().disconnectedAfter(), placeholders.problems());
+        placeholders.warnOfAccepted();
+        return new LocksWatch(locks, properties.health().disconnectedAfter());
     }
 
     /**

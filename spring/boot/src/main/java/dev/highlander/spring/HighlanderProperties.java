@@ -110,7 +110,8 @@ public record HighlanderProperties(
      *     machine.
      * @param secret Secret that the instances share, at least 16 characters. Required beyond this machine.
      * @param insecure Whether the instances may talk without encryption and authentication beyond this machine.
-     * @param quorum Number of instances that a grant needs: more than half of the most that may ever run. By default, none.
+     * @param quorum Number of instances that a grant needs: more than half of the most that may ever run. With 0, each side of a
+     *     network split runs a copy. Required, unless the instance is bound to loopback.
      * @param detection How soon a silent instance is given up. Must be the same on all instances.
      */
     public record Cluster(

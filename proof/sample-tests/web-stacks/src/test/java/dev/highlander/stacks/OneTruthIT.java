@@ -151,7 +151,7 @@ class OneTruthIT {
 
     private void theOnlyNodeOfAKeyDies() throws Exception {
         String address = "127.0.0.1:" + Ports.take();
-        Process other = startAgent("web-2", address, "mailer: {command: sleep 3600}");
+        Process other = startAgent("web-2", address, "mailer: {command: sleep 3600, restart: always}");
         alerts.then(ofMinutes(5), running(1), scrape(address, it -> copies(it) == 1));
         other.destroyForcibly().waitFor();
 

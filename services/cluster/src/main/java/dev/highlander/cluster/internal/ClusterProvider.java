@@ -18,7 +18,7 @@ public final class ClusterProvider implements LockServiceProvider {
 
     @Override
     public String example() {
-        return "cluster://name?peers=host:7800";
+        return "cluster://name?peers=host:7800&quorum=2";
     }
 
     @Override

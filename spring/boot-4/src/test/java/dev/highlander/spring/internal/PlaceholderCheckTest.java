@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.lock.Locks;
 import dev.highlander.spring.Fakes;
-import dev.highlander.spring.LocksHealth;
 import dev.highlander.spring.Log;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Properties;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -52,45 +52,83 @@ class PlaceholderCheckTest {
     }
 
     @Test
-    void a_url_an_address_and_a_schema_are_refused() {
-        for (String property : List.of("url=file:${UNSET}", "address=http://${UNSET}:80", "jdbc.schema=${UNSET}")) {
+    void a_url_and_an_address_are_refused() {
+        for (String property : List.of("url=file:${UNSET}", "address=http://${UNSET}:80")) {
             onLockFiles("highlander." + property)
                     .run(context -> assertThat(context).as(property).hasFailed());
         }
     }
 
     @Test
-    void the_value_is_kept_and_the_warning_names_the_variable() {
+    void a_property_that_says_where_the_keys_are_is_refused_by_its_name() {
+        """
+            locks=local namespace=${UNSET}
+            locks=local local.directory=target/$(UNSET)
+            locks=cluster cluster.name=${UNSET}
+            locks=cluster cluster.secret=${UNSET_CLUSTER_SECRET}
+            url=cluster://$(UNSET)
+            url=jdbc:h2:mem:locks jdbc.schema=${UNSET}
+            postgres.url=postgres://127.0.0.1/${UNSET}
+            postgres.url=postgres://127.0.0.1/a postgres.ledger=true postgres.ledger-schema=${UNSET}
+            """.lines().forEach(this::assertLastIsRefused);
+    }
+
+    private void assertLastIsRefused(String given) {
+        String[] properties = Stream.of(given.split(" ", -1))
+                .map(each -> "highlander." + each)
+                .toArray(String[]::new);
+        String last = properties[properties.length - 1].split("=", 2)[0];
+
+        Fakes.plain()
+                .withPropertyValues(properties)
+                .run(context -> assertThat(context)
+                        .as(given)
+                        .getFailure()
+                        .rootCause()
+                        .isInstanceOf(SetupException.class)
+                        .hasMessageContainingAll(last + " contains", "stop them first"));
+
+        assertThat(log.all()).noneMatch(line -> line.startsWith(last));
+    }
+
+    @Test
+    void a_test_and_an_escape_keep_the_namespace_as_it_is_written() {
+        ApplicationContextRunner test = onLockFiles("highlander.namespace=${UNSET}")
+                .withInitializer(
+                        context -> context.getBeanFactory().registerSingleton("highlanderTestContextMark", ""));
+
+        for (ApplicationContextRunner application : List.of(test, onLockFiles("highlander.namespace=\\${UNSET}"))) {
+            application.run(context ->
+                    assertThat(context.getBean(Locks.class).toString()).contains("${UNSET}"));
+        }
+    }
+
+    @Test
+    void any_other_value_is_kept_and_the_warning_names_the_variable() {
         onLockFiles(
                         "highlander.node=a-$(POD)",
-                        "highlander.namespace=${UNSET}",
+                        "highlander.cluster.name=${UNSET}",
                         "highlander.cluster.peers[0]=${PEER}:1")
                 .run(context ->
                         assertThat(context.getBean(Locks.class).node().name()).isEqualTo("a-$(POD)"));
 
         assertThat(log.all())
                 .anySatisfy(line -> assertThat(line).contains("highlander.node", "$(POD)"))
-                .anySatisfy(line -> assertThat(line).contains("highlander.namespace", "${UNSET}", "Stop all nodes"))
+                .anySatisfy(line -> assertThat(line).contains("highlander.cluster.name", "${UNSET}"))
                 .anySatisfy(line -> assertThat(line).contains("highlander.cluster.peers", "${PEER}"));
     }
 
     @Test
-    void only_a_guessable_secret_is_a_problem_of_the_health_and_no_credential_is_shown() {
-        for (String secret : List.of("${HIDDEN}", "k3Jq${HIDDEN}")) {
-            onLockFiles(
-                            "highlander.cluster.secret=" + secret,
-                            "highlander.postgres.password=${HIDDEN}",
-                            "highlander.postgres.url=postgres://a:${HIDDEN}@127.0.0.1/b",
-                            "highlander.postgres.properties.sslpassword=${HIDDEN}")
-                    .run(context -> {
-                        LocksHealth.Report health =
-                                context.getBean(LocksHealth.class).report();
+    void no_warning_shows_a_credential() {
+        onLockFiles(
+                        "highlander.cluster.secret=${HIDDEN}",
+                        "highlander.postgres.password=${HIDDEN}",
+                        "highlander.postgres.url=postgres://a:${HIDDEN}@127.0.0.1/b",
+                        "highlander.postgres.properties.sslpassword=${HIDDEN}")
+                .run(context -> assertThat(context).hasNotFailed());
 
-                        assertThat(health.up()).isTrue();
-                        assertThat(health.details().containsKey("problems")).isEqualTo(secret.startsWith("$"));
-                        assertThat(health.toString() + log.all()).doesNotContain("HIDDEN");
-                    });
-        }
+        assertThat(log.all()).filteredOn(line -> line.contains("unresolved")).hasSize(4);
+        assertThat(log.all().toString()).doesNotContain("HIDDEN");
     }
 
     /** One configuration often serves several lock services, or the command too, whose {@code HIGHLANDER_JDBC} names a group here. */
@@ -99,6 +137,7 @@ class PlaceholderCheckTest {
         onLockFiles(
                         "highlander.redis.servers=${UNSET}",
                         "highlander.jdbc.portable=${UNSET}",
+                        "highlander.jdbc.schema=${UNSET}",
                         "highlander.jdbc=jdbc:h2:")
                 .run(context -> assertThat(context).hasNotFailed());
     }

@@ -16,16 +16,10 @@ import org.jspecify.annotations.Nullable;
 public final class LocksWatch extends NodeHealth {
     private final Set<Singleton> stopped = ConcurrentHashMap.newKeySet();
     private final Map<Singleton, String> ofBeans = new ConcurrentHashMap<>();
-    private final List<String> ofSettings;
     private volatile List<String> ofRefresh = List.of();
 
     public LocksWatch(Locks locks, Duration timeout) {
-        this(locks, timeout, List.of());
-    }
-
-    public LocksWatch(Locks locks, Duration timeout, List<String> problemsOfSettings) {
         super(locks, timeout);
-        this.ofSettings = problemsOfSettings;
     }
 
     /** Sets the problems of the latest refresh of the configuration. */
@@ -53,7 +47,7 @@ public final class LocksWatch extends NodeHealth {
 
     @Override
     public List<String> problems(List<Singleton> singletons) {
-        return Stream.of(super.problems(singletons), ofSettings, ofRefresh, ofBeans.values())
+        return Stream.of(super.problems(singletons), ofRefresh, ofBeans.values())
                 .flatMap(Collection::stream)
                 .toList();
     }

@@ -43,8 +43,7 @@ final class LockProperties {
         this.declared = new DeclaredProperties(environment);
         this.url =
                 declared.find("highlander.url", String.class).map(String::strip).orElse(null);
-        // Unlike the binder, the environment refuses an unresolved placeholder.
-        this.schema = environment.getProperty("highlander.jdbc.schema", "").strip();
+        this.schema = declared.text("highlander.jdbc.schema").orElse("");
         this.application = environment.getProperty("spring.application.name");
     }
 

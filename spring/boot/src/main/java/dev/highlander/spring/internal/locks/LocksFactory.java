@@ -1,5 +1,6 @@
 package dev.highlander.spring.internal.locks;
 
+import dev.highlander.internal.settings.PlaceCheck;
 import dev.highlander.internal.settings.ServiceSwitch;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.LockSettings;
@@ -72,7 +73,12 @@ public final class LocksFactory {
 
     /** Opens the locks. A test gets temporary locks if it names no lock service and has no suitable database. */
     public Locks open() {
-        if (!isTest() || lockProperties.chooseService()) {
+        return isTest() ? PlaceCheck.skipped(this::forTest) : configured();
+    }
+
+    /** A test seldom has the variables of a deployment, and shares its keys with none. */
+    private Locks forTest() {
+        if (lockProperties.chooseService()) {
             return configured();
         }
         try {

@@ -1,5 +1,6 @@
 package dev.highlander.spring.internal.locks;
 
+import dev.highlander.internal.settings.PlaceCheck;
 import dev.highlander.lock.LocalLocks;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Namespace;
@@ -27,10 +28,7 @@ final class TemporaryLocks {
             // Registered before the locks, so Spring deletes the directory after it has closed them.
             registry.registerDisposableBean(directory.toString(), () -> FileSystemUtils.deleteRecursively(directory));
         }
-        return LocalLocks.builder()
-                .directory(directory)
-                .namespace(namespace)
-                .node(node)
-                .open();
+        return PlaceCheck.skipped(
+                LocalLocks.builder().directory(directory).namespace(namespace).node(node)::open);
     }
 }

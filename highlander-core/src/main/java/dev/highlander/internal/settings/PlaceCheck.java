@@ -1,0 +1,89 @@
+package dev.highlander.internal.settings;
+
+import dev.highlander.internal.settings.UnresolvedVariable.Kind;
+import dev.highlander.lock.LockSettings;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Refuses to open locks if an {@link UnresolvedVariable} leaves in doubt where the keys are. Each public way to open locks calls it.
+ * Visitors and Spring's tests use the same builders as applications, so they are exempted for the length of their call.
+ */
+public final class PlaceCheck {
+    /** The values of {@link LockSettings} that say where the keys are. */
+    private static final Map<String, Kind> VALUES = Map.of(
+            "name", Kind.SCOPE,
+            "directory", Kind.SCOPE,
+            "schema", Kind.SCOPE,
+            "ledger-schema", Kind.SCOPE,
+            "database", Kind.SCOPE,
+            "kubernetes-namespace", Kind.SCOPE,
+            "master", Kind.SCOPE,
+            "secret", Kind.SECRET);
+
+    private static final ThreadLocal<@Nullable Predicate<String>> LITERALS = new ThreadLocal<>();
+
+    /** A setting has an unresolved variable. */
+    public static final class RefusedException extends IllegalArgumentException {
+        private static final long serialVersionUID = 1;
+
+        private final transient UnresolvedVariable variable;
+
+        private RefusedException(UnresolvedVariable variable) {
+            super(variable.refusal().orElseThrow());
+            this.variable = variable;
+        }
+
+        public UnresolvedVariable variable() {
+            return variable;
+        }
+    }
+
+    private PlaceCheck() {}
+
+    /** Checks the URL, the namespace and the values. */
+    public static void check(LockSettings settings) {
+        check("The URL of the lock service", Kind.URL, settings.url());
+        scope("namespace", settings.namespace().name());
+        settings.values()
+                .forEach((name, value) -> check("The setting " + name, VALUES.getOrDefault(name, Kind.OTHER), value));
+    }
+
+    /** Checks a name that all nodes must share, if it is given. {@code what} is its kind, such as "namespace". */
+    public static void scope(String what, @Nullable Object name) {
+        check("The " + what, Kind.SCOPE, name);
+    }
+
+    /** Checks a value, if it is given. {@code setting} begins the message of a {@link RefusedException}. */
+    public static void check(String setting, Kind kind, @Nullable Object value) {
+        Predicate<String> isLiteral = LITERALS.get();
+        UnresolvedVariable found = value == null
+                ? null
+                : UnresolvedVariable.find(setting, kind, value.toString()).orElse(null);
+        if (found != null && found.harm().isPresent() && (isLiteral == null || !isLiteral.test(found.text()))) {
+            throw new RefusedException(found);
+        }
+    }
+
+    /** Opens locks that exclude no other node, or claim no key. An operator must still reach nodes that run with such a setting. */
+    public static <T> T skipped(Supplier<T> open) {
+        return withLiterals(any -> true, open);
+    }
+
+    /** Opens locks, and accepts the variables whose {@linkplain UnresolvedVariable#text() text} the user means literally. */
+    public static <T> T withLiterals(Predicate<String> isLiteral, Supplier<T> open) {
+        Predicate<String> outer = LITERALS.get();
+        LITERALS.set(outer == null ? isLiteral : outer.or(isLiteral));
+        try {
+            return open.get();
+        } finally {
+            if (outer == null) {
+                LITERALS.remove();
+            } else {
+                LITERALS.set(outer);
+            }
+        }
+    }
+}
