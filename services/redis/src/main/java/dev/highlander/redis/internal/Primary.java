@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -178,17 +179,39 @@ final class Primary implements AutoCloseable {
         return inTurn(deadline, requests -> {
             Link link = link(requests.address, requests.position);
             hints = link;
+            AtomicBoolean hasConnected = new AtomicBoolean();
             try {
                 within(link, deadline, () -> {
                     link.connect(url.tls, url.login(), deadline - time.nanos());
+                    hasConnected.set(true);
                     return link.call(Command.SUBSCRIBE, List.of(channel()));
                 });
             } catch (StoreException e) {
+                if (hasConnected.get() && RedisProblems.mayBeOfProxy(e) && stillAnswers(requests, deadline)) {
+                    throw problems.noSubscribe(e);
+                }
                 requests.close(); // its server may be gone, and the Sentinels may know another
                 throw e;
             }
             return link;
         });
+    }
+
+    /** Waits only briefly, because a holder needs the rest of its time if the server is gone. An error is an answer too. */
+    private boolean stillAnswers(Link requests, long deadline) {
+        try {
+            return time.nanos() < deadline
+                    && within(requests, Math.min(deadline, time.nanos() + limit.toNanos() / 6), () -> {
+                        try {
+                            requests.call(Command.PING, List.of());
+                        } catch (JedisDataException denied) {
+                            // Highlander does not ask for the right to this command.
+                        }
+                        return true;
+                    });
+        } catch (StoreException e) {
+            return false;
+        }
     }
 
     @GuardedBy("turn")

@@ -157,6 +157,21 @@ record RedisProblems(RedisUrl url) {
                 : refusal("REPLICA", url + " is a replica.", "Point the URL at the primary, or at its Sentinels.");
     }
 
+    /** Whether {@code failure} is a hang-up or an unknown error, which is how a proxy refuses a command. */
+    static boolean mayBeOfProxy(StoreException failure) {
+        return Set.of("UNREACHABLE", "REFUSED").contains(failure.problem().code());
+    }
+
+    /** A hang-up stays an outage, because a proxy may also have lost its way to the server for new connections only. */
+    StoreException noSubscribe(StoreException failure) {
+        Problem problem = new Problem(
+                "NO_SUBSCRIBE",
+                url + " answers other commands, but " + (failure.isRefusal() ? "refuses" : "hangs up at")
+                        + " SUBSCRIBE, by which a node hears of changes.",
+                "Connect to the server directly, or through a proxy that supports publish and subscribe.");
+        return failure.isRefusal() ? StoreException.refusal(problem, failure) : StoreException.outage(problem, failure);
+    }
+
     StoreException noMajority(long servers) {
         return outage(
                 "NO_MAJORITY",
