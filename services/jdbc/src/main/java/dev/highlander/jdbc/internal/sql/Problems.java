@@ -97,7 +97,7 @@ public final class Problems {
                         "STATEMENT_REFUSED",
                         database + " refuses a statement" + said,
                         isOfRevokedFunction(e)
-                                ? grantOfFunctions("NAME_OF_THIS_USER")
+                                ? grantOfFunctions("<user>")
                                 : "Grant this user " + GRANTS + ". If a table is missing, create it as " + PRINTER
                                         + " prints it.");
             case UNREACHABLE ->
