@@ -231,6 +231,8 @@
         <configuration>
           <testExcludes>
             <testExclude>**/RetriedOrders.java</testExclude>
+            <testExclude>**/FenceInBootTest.java</testExclude>
+            <testExclude>**/FenceOnMySqlTest.java</testExclude>
             <testExclude>**/billing/*.java</testExclude>
             <testExclude>**/components/*Test.java</testExclude>
             <testExclude>**/guide/Components.java</testExclude>

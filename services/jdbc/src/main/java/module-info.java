@@ -11,6 +11,8 @@ module dev.highlander.jdbc {
     exports dev.highlander.jdbc.internal.connection to
             dev.highlander.postgres,
             dev.highlander.spring;
+    exports dev.highlander.jdbc.internal.fence to
+            dev.highlander.spring;
     exports dev.highlander.jdbc.internal.loan to
             dev.highlander.spring;
     exports dev.highlander.jdbc.internal.provider to

@@ -94,7 +94,7 @@ public interface Term {
      * <p>The interrupt alone is not enough. A process can freeze, as in a long garbage collection, and wake up after another node has taken
      * over. Its task may then take another step before the interrupt arrives. This call refuses that step, unless the freeze comes just
      * after the call. Only a resource that checks the {@link #token()} closes that gap. Nor does this call prevent a late commit, which was
-     * sent while the key was held but arrives after a takeover: see {@code docs/data.md}.
+     * sent while the key was held but arrives after a takeover. The fence does that: see {@code docs/data.md}.
      *
      * <p>This method does not throw merely because an orderly stop has begun, so the task must still obey its interrupt.
      *

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 
 /** The check and the marks of the fence, on one whole node in virtual time. */
 class TermFenceTest {
-    private static final LockScope SCOPE = new LockScope("postgres", Namespace.DEFAULT);
+    private static final LockScope SCOPE = new LockScope("postgres", Namespace.DEFAULT, "production");
 
     private final ReservingStage stage = new ReservingStage();
     private final ManualTime time = stage.time;
@@ -114,8 +114,25 @@ class TermFenceTest {
         puppets.last().end(Exit.stopped());
         time.advance(ofMinutes(1));
 
-        assertThat(fenceOf(singleton).keyMark()).isEqualTo(first.keyMark()).isEqualTo(SCOPE.keyMark(Stage.KEY));
-        assertThat(fenceOf(singleton).termMark()).isNotEqualTo(first.termMark());
+        TermFence.Marks next = fenceOf(singleton).marks(true);
+        assertThat(next.ofStrictKey())
+                .isEqualTo(first.marks(true).ofStrictKey())
+                .hasValue(SCOPE.keyMark(Stage.KEY));
+        assertThat(next.ofWork()).isEqualTo(first.marks(false).ofWork()).hasValue(SCOPE.workMark(Stage.KEY));
+        assertThat(next.ofTerm()).isNotEqualTo(first.marks(true).ofTerm());
+    }
+
+    @Test
+    void by_default_the_mark_of_the_work_follows_the_identity_of_the_store() {
+        stage.shelf.promisesOneCopy = true;
+        stage.shelf.scope = Optional.of(SCOPE);
+        TermFence fence = fenceOf(start(puppets.spec()));
+        assertThat(fence.marks(false).ofWork()).isPresent();
+
+        stage.shelf.scope = Optional.of(new LockScope("postgres", Namespace.DEFAULT));
+
+        assertThat(fence.marks(false).ofWork()).isEmpty();
+        assertThat(fence.marks(true).ofWork()).isPresent();
     }
 
     @Test
@@ -123,7 +140,7 @@ class TermFenceTest {
         stage.shelf.scope = Optional.of(SCOPE);
         TermFence fence = fenceOf(start(puppets.spec()));
         assertThat(fence.whyOff()).isPresent();
-        assertThatIllegalStateException().isThrownBy(fence::keyMark);
+        assertThatIllegalStateException().isThrownBy(() -> fence.marks(false));
 
         stage.shelf.promisesOneCopy = true;
         assertThat(fence.whyOff()).isEmpty();

@@ -13,8 +13,13 @@ import java.util.UUID;
  *
  * @param place the kind of lock service, and the part of its server that has the locks, such as {@code kubernetes staging}. It has no
  *     address, because nodes may reach one server under different names
+ * @param identity tells the store of these locks from that of another deployment. It is empty if the store has none
  */
-public record LockScope(String place, Namespace namespace) {
+public record LockScope(String place, Namespace namespace, String identity) {
+    public LockScope(String place, Namespace namespace) {
+        this(place, namespace, "");
+    }
+
     /** A {@link ReservationShelf}, or the job records of a lock service without one. */
     public interface Source {
         /** Returns at once. It may be empty until the node has been granted a key. */
@@ -23,6 +28,16 @@ public record LockScope(String place, Namespace namespace) {
         }
     }
 
+    /** The mark by which a term finds the work of its predecessors. Deployments share it only if their stores have no identity. */
+    public long workMark(Key key) {
+        return hash(key, "store " + identity);
+    }
+
+    public long nodeMark(UUID process) {
+        return hash("", "node " + process);
+    }
+
+    /** Like {@link #workMark}, but the same for all stores. Only the strict fence uses it, and versions before 0.15.0 know no other. */
     public long keyMark(Key key) {
         return hash(key, "");
     }
@@ -32,10 +47,13 @@ public record LockScope(String place, Namespace namespace) {
         return hash(key, token + " " + process);
     }
 
-    /** The text that is hashed for the lock of a key has only one zero byte, so it differs from each of these. */
     private long hash(Key key, String term) {
-        String text =
-                String.join("\0", "fence", place, namespace.name(), key.normal().toString(), term);
+        return hash(key.normal().toString(), term);
+    }
+
+    /** The text that is hashed for the lock of a key has only one zero byte, so it differs from each of these. */
+    private long hash(String key, String term) {
+        String text = String.join("\0", "fence", place, namespace.name(), key, term);
         return HexFormat.fromHexDigitsToLong(Sha256.of(text), 0, 2 * Long.BYTES);
     }
 }

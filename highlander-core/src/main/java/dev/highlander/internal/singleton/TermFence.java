@@ -4,6 +4,7 @@ import dev.highlander.Term;
 import dev.highlander.internal.job.RunTerm;
 import dev.highlander.internal.shared.LockScope;
 import dev.highlander.internal.shared.ReservationShelf;
+import dev.highlander.lock.Condition;
 import dev.highlander.lock.Hold;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.LocalLocks;
@@ -13,27 +14,51 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.WeakHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import javax.annotation.concurrent.GuardedBy;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The facts about one term that the fence of transactions needs. {@code proof/spec/fence.md} has the rules. A term has one instance, for
+ * The facts about one term that the fence needs. {@code proof/spec/fence.md} has the rules. A term has one instance, for
  * all runs of its jobs and restarts in place. Any thread may call it, and no method blocks.
  *
- * <p>Take both marks with {@code pg_advisory_xact_lock_shared(bigint)}. Nodes and commands of all versions read a shared lock on two
+ * <p>On Postgres, take each mark as a shared lock on one {@code bigint}. Nodes and commands of all versions read a shared lock on two
  * integers as a node if just its first 32 bits match their namespace. A single number would have to match a key in all 64 bits.
  */
 public final class TermFence {
-    private static final Map<Locks, Set<Consumer<TermFence>>> REQUIRED =
-            Collections.synchronizedMap(new WeakHashMap<>());
+    public enum Mode {
+        OFF,
+        /** The work goes on where the fence can't act, and no session is ended that may be another deployment's. */
+        DEFAULT,
+        /** The work waits for each earlier transaction. The application has promised that no other deployment has its namespace. */
+        STRICT
+    }
 
-    private record Marks(long ofKey, long ofTerm) {}
+    /**
+     * The numbers with which a term marks its work.
+     *
+     * @param ofWork the same for all terms of the key. It is empty by default if the lock store has no identity
+     * @param ofStrictKey the further mark that each transaction gets from the strict fence
+     */
+    public record Marks(long ofTerm, long ofNode, OptionalLong ofWork, OptionalLong ofStrictKey) {
+        public boolean isStrict() {
+            return ofStrictKey.isPresent();
+        }
+    }
+
+    private record KnownMarks(LockScope scope, Marks byDefault, Marks strict) {}
+
+    private record Setting(Mode mode, Set<Consumer<TermFence>> onNewTerm) {}
+
+    private static final Map<Locks, Setting> SETTINGS = Collections.synchronizedMap(new WeakHashMap<>());
 
     private final Hold hold;
     private final Locks locks;
+    private final long beganNanos = System.nanoTime();
 
     @GuardedBy("this")
     private final Map<Object, String> blockages = new LinkedHashMap<>();
@@ -41,7 +66,7 @@ public final class TermFence {
     private volatile boolean isOver;
 
     /** Computed at the first use, so that a takeover without the fence does not pay for the hashes. */
-    private volatile @Nullable Marks marks;
+    private volatile @Nullable KnownMarks marks;
 
     TermFence(Hold hold, Locks locks) {
         this.hold = hold;
@@ -49,20 +74,27 @@ public final class TermFence {
     }
 
     /**
-     * Asks for the fence on each data source that the singletons of {@code node} use.
+     * Sets the mode for each data source that the singletons of {@code node} use, unless that data source has its own.
      *
      * @param onNewTerm must not block. The caller must keep it, because a strong reference from here would keep the node in memory
      */
-    public static void requireOn(Locks node, Consumer<TermFence> onNewTerm) {
-        REQUIRED.computeIfAbsent(
-                        node, any -> Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>())))
+    public static void configure(Locks node, Mode mode, Consumer<TermFence> onNewTerm) {
+        SETTINGS.compute(
+                        node,
+                        (any, before) -> new Setting(
+                                mode,
+                                before != null
+                                        ? before.onNewTerm
+                                        : Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()))))
+                .onNewTerm
                 .add(onNewTerm);
     }
 
     /** Call this for each term. Even a holder that is known to have stopped can leave a transaction, such as one that was killed in a long statement. */
     void begin() {
-        if (isRequired() && whyOff().isEmpty()) {
-            REQUIRED.getOrDefault(locks, Set.of()).forEach(each -> each.accept(this));
+        Setting setting = SETTINGS.get(locks);
+        if (setting != null && setting.mode != Mode.OFF && whyOff().isEmpty()) {
+            setting.onNewTerm.forEach(each -> each.accept(this));
         }
     }
 
@@ -70,8 +102,17 @@ public final class TermFence {
         return hold.key();
     }
 
-    public boolean isRequired() {
-        return REQUIRED.containsKey(locks);
+    public Mode mode() {
+        Setting setting = SETTINGS.get(locks);
+        return setting == null ? Mode.DEFAULT : setting.mode;
+    }
+
+    public long ageMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos);
+    }
+
+    public boolean isNodeClosed() {
+        return locks.condition().phase() == Condition.Phase.CLOSED;
     }
 
     /** Empty if Highlander has not made {@code term}. */
@@ -107,29 +148,35 @@ public final class TermFence {
                 : Optional.of("a custom lock service does not say which nodes exclude each other");
     }
 
-    /** The same for all terms of the key, on all nodes. Throws {@link IllegalStateException} if the fence {@linkplain #whyOff is off}. */
-    public long keyMark() {
-        return marks().ofKey;
-    }
-
-    /** Differs for each term. Throws {@link IllegalStateException} if the fence {@linkplain #whyOff is off}. */
-    public long termMark() {
-        return marks().ofTerm;
-    }
-
-    private Marks marks() {
-        Marks known = marks;
-        if (known == null) {
-            whyOff().ifPresent(why -> {
-                throw new IllegalStateException("The key " + hold.key() + " has no fence, because " + why + ".");
-            });
-            LockScope scope = scope().orElseThrow();
-            known = new Marks(
-                    scope.keyMark(hold.key()),
-                    scope.termMark(hold.key(), hold.token(), locks.node().run()));
+    /**
+     * Throws {@link IllegalStateException} if the fence {@linkplain #whyOff is off}. The result changes if a failover gives the lock store
+     * another identity, because a successor would look for that one.
+     */
+    public Marks marks(boolean isStrict) {
+        whyOff().ifPresent(why -> {
+            throw new IllegalStateException("The key " + hold.key() + " has no fence, because " + why + ".");
+        });
+        LockScope scope = scope().orElseThrow();
+        KnownMarks known = marks;
+        if (known == null || !known.scope.equals(scope)) {
+            known = marksIn(scope);
             marks = known;
         }
-        return known;
+        return isStrict ? known.strict : known.byDefault;
+    }
+
+    private KnownMarks marksIn(LockScope scope) {
+        long ofTerm = scope.termMark(hold.key(), hold.token(), locks.node().run());
+        long ofNode = scope.nodeMark(locks.node().run());
+        OptionalLong ofWork = OptionalLong.of(scope.workMark(hold.key()));
+        return new KnownMarks(
+                scope,
+                new Marks(
+                        ofTerm,
+                        ofNode,
+                        scope.identity().isEmpty() ? OptionalLong.empty() : ofWork,
+                        OptionalLong.empty()),
+                new Marks(ofTerm, ofNode, ofWork, OptionalLong.of(scope.keyMark(hold.key()))));
     }
 
     private Optional<LockScope> scope() {

@@ -9,13 +9,15 @@ import org.junit.jupiter.api.Test;
 
 /** Nodes of different versions must find each other's transactions, so these numbers never change. */
 class LockScopeTest {
-    private static final LockScope SCOPE = new LockScope("postgres", new Namespace("shop"));
+    private static final LockScope SCOPE = new LockScope("postgres", new Namespace("shop"), "7 5");
     private static final Key KEY = Key.of("billing");
 
     @Test
     void the_marks_have_the_specified_format() {
         assertThat(SCOPE.keyMark(KEY)).isEqualTo(0x2187127294bbef0bL);
         assertThat(SCOPE.termMark(KEY, 7, new UUID(0, 1))).isEqualTo(0x5ae6b03978f1633dL);
+        assertThat(SCOPE.workMark(KEY)).isEqualTo(0x0b89dc3cb1a7d2c3L);
+        assertThat(SCOPE.nodeMark(new UUID(0, 1))).isEqualTo(0x650ae120af3f805dL);
     }
 
     @Test

@@ -87,11 +87,12 @@ class ModulesArchitectureTest {
         Predicate<JavaClass> above =
                 FRONT_END.or(named("internal\\.(singleton|job|location|placement|request|status)\\..*"));
 
-        // That package lends the application's connections, and only shares its module with a lock service.
-        Predicate<JavaClass> loans = named("jdbc\\.internal\\.loan\\..*");
+        // These packages lend the application's connections, and only share their module with a lock service.
+        Predicate<JavaClass> loans = named("jdbc\\.internal\\.(loan|fence)\\..*");
 
         assertThat(usedBy(LOCK_SERVICE.and(loans.negate())).filter(above)).isEmpty();
-        assertThat(usedBy(loans).filter(above).map(JavaClass::getSimpleName)).containsOnly("TermFence");
+        assertThat(usedBy(loans).filter(above).map(JavaClass::getSimpleName))
+                .containsOnly("TermFence", "Marks", "Mode");
     }
 
     @Test

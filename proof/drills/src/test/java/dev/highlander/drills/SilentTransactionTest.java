@@ -150,7 +150,12 @@ final class SilentTransactionTest {
                 "create schema staging authorization owner_" + role + "; alter role " + role
                         + " set search_path = staging");
 
-        assertThat(shelf(prefix).scope()).contains(new LockScope(place, Namespace.DEFAULT));
+        LockScope scope = shelf(prefix).scope().orElseThrow();
+
+        assertThat(scope).isEqualTo(new LockScope(place, Namespace.DEFAULT, scope.identity()));
+        assertThat(countRows("select from pg_control_system(), pg_database d where datname = current_database()"
+                        + " and system_identifier || ' ' || d.oid = '" + scope.identity() + "'"))
+                .isOne();
     }
 
     private Highlander connect(String prefix, String name) throws Exception {

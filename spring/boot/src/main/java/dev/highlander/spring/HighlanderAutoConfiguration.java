@@ -153,7 +153,7 @@ public class HighlanderAutoConfiguration {
     @ConditionalOnClass(name = TERM_DATA_SOURCE)
     @ConditionalOnSwitch(ABORT_CONNECTIONS)
     static TermConnections highlanderTermConnections(Environment environment) {
-        return new TermConnections(FenceSwitch.isOn(environment));
+        return new TermConnections(FenceSwitch.modeOf(environment));
     }
 
     @Bean

@@ -1,5 +1,6 @@
 package dev.highlander.listeners;
 
+import static dev.highlander.listeners.ListenerContract.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -35,6 +36,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.logging.StreamHandler;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -43,7 +46,9 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.jdbc.DataSourceBuilder;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** Each node has fake locks of its own, so an earlier term can keep its transaction open, as after the death of its machine. */
 @ResourceLock("the log and the threads of the fence")
@@ -64,9 +69,13 @@ abstract class FenceFixture {
         volatile boolean hasKeptMessage;
 
         Holder(String namespace, String key) {
+            this(namespace, key, FenceableLocks.IDENTITY);
+        }
+
+        Holder(String namespace, String key, String identity) {
             CompletableFuture<Term> given = new CompletableFuture<>();
-            Highlander node =
-                    Highlander.with(FenceableLocks.of(locks, namespace)).whenStuck(WhenStuck.REPORT);
+            Highlander node = Highlander.with(FenceableLocks.of(locks, namespace, identity))
+                    .whenStuck(WhenStuck.REPORT);
             opened.push(locks);
             opened.push(node.run(key, own -> {
                 given.complete(own);
@@ -76,10 +85,7 @@ abstract class FenceFixture {
         }
 
         <T> T asLoop(Callable<T> work) throws Exception {
-            Subscription lent = ThreadTerms.lend(term);
-            try (lent) {
-                return work.call();
-            }
+            return inTerm(term, work);
         }
 
         /** Nothing but the fence ends the calls of this handler, as in a process that has just woken. */
@@ -110,13 +116,25 @@ abstract class FenceFixture {
         }
 
         @Override
-        public boolean allowsFence() {
+        public boolean allowsFence(boolean isStrict) {
             return true;
         }
 
         @Override
         public void keepCurrentMessage() {
             hasKeptMessage = true;
+        }
+    }
+
+    /** The default fence spares what has begun after its term, so this holder has to be made after the old one's work. */
+    Holder successor() {
+        return new Holder("shop", "billing");
+    }
+
+    static <T> T inTerm(Term term, Callable<T> work) throws Exception {
+        Subscription lent = ThreadTerms.lend(term);
+        try (lent) {
+            return work.call();
         }
     }
 
@@ -172,6 +190,10 @@ abstract class FenceFixture {
         return pool;
     }
 
+    DataSource tied(String at) {
+        return TermDataSource.of(pool(at));
+    }
+
     DataSource fenced(String at) {
         return TermDataSource.fenced(pool(at));
     }
@@ -187,13 +209,65 @@ abstract class FenceFixture {
     }
 
     SilentProxy wire() {
-        SilentProxy wire = new SilentProxy(server.port());
+        return wire(server.port());
+    }
+
+    SilentProxy wire(int port) {
+        SilentProxy wire = new SilentProxy(port);
         opened.push(wire);
         return wire;
     }
 
     String through(SilentProxy wire) {
         return url.replace(":" + server.port(), ":" + wire.port());
+    }
+
+    void awaitWait(String event) {
+        String waiting =
+                "select count(*) > 0 from pg_stat_activity where datname = current_database() and wait_event = ?";
+        soon().until(() -> judge.queryForObject(waiting, Boolean.class, event));
+    }
+
+    void cancelSleep() {
+        judge.execute("select pg_cancel_backend(pid) from pg_stat_activity"
+                + " where datname = current_database() and wait_event = 'PgSleep'");
+    }
+
+    static void awaitAllPasses() {
+        soon().until(() -> !hasThreadOfPass());
+    }
+
+    static boolean hasThreadOfPass() {
+        return Thread.getAllStackTraces().keySet().stream()
+                .anyMatch(thread -> thread.getName().equals("highlander-fence"));
+    }
+
+    /** Counts how many more round trips a read, a write and a transaction need in {@code term}. */
+    static List<Long> extraRoundTrips(SilentProxy wire, DataSource plain, DataSource tied, Term term) throws Exception {
+        List<Long> without = roundTrips(wire, plain);
+        List<Long> with = inTerm(term, () -> roundTrips(wire, tied));
+        return IntStream.range(0, with.size())
+                .mapToObj(i -> with.get(i) - without.get(i))
+                .toList();
+    }
+
+    /** Takes the least of several tries, because the first one clears, and because the pool checks a connection after a pause. */
+    private static List<Long> roundTrips(SilentProxy wire, DataSource source) {
+        JdbcTemplate database = new JdbcTemplate(source);
+        TransactionTemplate transaction = new TransactionTemplate(new DataSourceTransactionManager(source));
+        return Stream.<Runnable>of(
+                        () -> database.execute("select 1"),
+                        () -> database.update(BILL),
+                        () -> transaction.execute(any -> database.update(BILL)))
+                .map(use -> IntStream.range(0, 10)
+                        .mapToLong(any -> {
+                            long before = wire.roundTrips();
+                            use.run();
+                            return wire.roundTrips() - before;
+                        })
+                        .min()
+                        .orElseThrow())
+                .toList();
     }
 
     int bills() {
@@ -226,14 +300,15 @@ abstract class FenceFixture {
         return FakeLocks.withLease(Time.system(), Lease.of(Duration.ofHours(1))).automatic();
     }
 
-    /** An application with the fence, which gets each key that it claims. */
     static SpringApplicationBuilder withSwitch(Class<?>... sources) {
+        return withLocks(sources).properties("highlander.fence-transactions=true");
+    }
+
+    /** An application that gets each key that it claims. */
+    static SpringApplicationBuilder withLocks(Class<?>... sources) {
         FakeLocks locks = newLocks();
         return new SpringApplicationBuilder(sources)
-                .properties(
-                        "highlander.fence-transactions=true",
-                        "highlander.when-stuck=halt",
-                        "spring.main.banner-mode=off")
+                .properties("highlander.when-stuck=halt", "spring.main.banner-mode=off")
                 .initializers(context ->
                         context.getBeanFactory().registerSingleton("locks", FenceableLocks.of(locks, "shop")));
     }

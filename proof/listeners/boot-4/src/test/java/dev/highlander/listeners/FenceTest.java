@@ -55,9 +55,10 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.util.ReflectionUtils;
 
-/** The marks, and the clearing before the first statement of a term. */
+/** The strict fence: its marks, and the clearing before the first statement of a term. */
 @Tag("thorough")
 class FenceTest extends FenceFixture {
+    /** A transaction has the marks of its connection, its term, its work and its key. */
     private static final String MARKS =
             "select count(*) from pg_locks where locktype = 'advisory' and pid = pg_backend_pid()";
 
@@ -85,7 +86,7 @@ class FenceTest extends FenceFixture {
 
         assertThat(released.isValid(60)).isFalse();
         String sharedOnOneNumber = MARKS + " and mode = 'ShareLock' and objsubid = 1";
-        assertThat(ask(own, sharedOnOneNumber)).isEqualTo("2");
+        assertThat(ask(own, sharedOnOneNumber)).isEqualTo("4");
         assertThat(ask(own, sharedOnOneNumber + " and classid = 788381861 and objid = 468830508"))
                 .isEqualTo("1");
     }
@@ -243,12 +244,12 @@ class FenceTest extends FenceFixture {
     @Test
     void a_transaction_is_refused_if_the_trust_ends_while_it_is_marked() throws Exception {
         Connection delay = transaction(
-                pool(url), "select pg_advisory_xact_lock(" + old.fence().keyMark() + ")");
+                pool(url),
+                "select pg_advisory_xact_lock("
+                        + old.fence().marks(true).ofStrictKey().orElseThrow() + ")");
         DataSource pool = fenced(url);
         Future<Connection> late = inBackground(() -> old.asHandler(() -> transaction(pool, BILL)));
-        String waiting =
-                "select count(*) > 0 from pg_stat_activity where datname = current_database() and wait_event = 'advisory'";
-        soon().until(() -> judge.queryForObject(waiting, Boolean.class));
+        awaitWait("advisory");
 
         old.endTrust();
         delay.commit();
@@ -316,14 +317,14 @@ class FenceTest extends FenceFixture {
                 "/* a; b */ set local work_mem = '8MB';",
                 "LOCK orders",
                 "SET TRANSACTION ISOLATION LEVEL SERIALIZABLE");
-        assertThat(ask(connection, MARKS)).isEqualTo("2");
+        assertThat(ask(connection, MARKS)).isEqualTo("4");
         assertThat(ask(connection, "show transaction_isolation")).isEqualTo("serializable");
         connection.commit();
 
         connection.prepareStatement("select 1").close();
         connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
         connection.setReadOnly(true);
-        assertThat(ask(connection, MARKS)).isEqualTo("2");
+        assertThat(ask(connection, MARKS)).isEqualTo("4");
         assertThat(ask(connection, "show transaction_read_only")).isEqualTo("on");
         connection.commit();
     }
@@ -337,12 +338,12 @@ class FenceTest extends FenceFixture {
         Savepoint first = connection.setSavepoint();
         assertThatThrownBy(() -> ask(connection, "select 1 / 0")).isInstanceOf(SQLException.class);
         connection.rollback(first);
-        assertThat(ask(unseen, MARKS)).isEqualTo("2");
+        assertThat(ask(unseen, MARKS)).isEqualTo("4");
 
         for (Connection commits : List.of(connection, unseen)) {
             commits.commit();
             reused.execute();
-            assertThat(ask(unseen, MARKS)).isEqualTo("2");
+            assertThat(ask(unseen, MARKS)).isEqualTo("4");
         }
     }
 
@@ -374,7 +375,7 @@ class FenceTest extends FenceFixture {
     @Test
     void a_transaction_gets_one_more_statement_even_through_nested_sources_and_none_without_the_fence()
             throws Exception {
-        assertThat(statementsOfTransaction(TermDataSource.of(pool(url)))).hasSize(2);
+        assertThat(statementsOfTransaction(TermDataSource.unfenced(pool(url)))).hasSize(2);
         assertThat(statementsOfTransaction(fenced(url))).hasSize(3);
         assertThat(statementsOfTransaction(TermDataSource.fenced(new DelegatingDataSource(fenced(url)))))
                 .hasSize(3);

@@ -13,10 +13,16 @@ import org.springframework.aop.support.AopUtils;
 
 /** Makes fake locks look like a lock service that never allows two copies, because the fence is off on any other. */
 final class FenceableLocks {
+    static final String IDENTITY = "production";
+
     private FenceableLocks() {}
 
     static Locks of(FakeLocks locks, String namespace) {
-        Optional<LockScope> scope = Optional.of(new LockScope("fake", new Namespace(namespace)));
+        return of(locks, namespace, IDENTITY);
+    }
+
+    static Locks of(FakeLocks locks, String namespace, String identity) {
+        Optional<LockScope> scope = Optional.of(new LockScope("fake", new Namespace(namespace), identity));
         Object records =
                 answering(locks.jobRecords(), Map.of("scope", scope), JobRecords.class, LockScope.Source.class);
         Guarantee own = locks.guarantee();

@@ -331,21 +331,10 @@ class TakeoverClearingTest extends FenceFixture {
     }
 
     private void awaitDelayedPass() {
-        String waiting =
-                "select count(*) > 0 from pg_stat_activity where datname = current_database() and wait_event = 'relation'";
-        soon().until(() -> judge.queryForObject(waiting, Boolean.class));
+        awaitWait("relation");
     }
 
     private static void awaitEnd(Connection left) {
         soon().until(() -> !left.isValid(60));
-    }
-
-    private static void awaitAllPasses() {
-        soon().until(() -> !hasThreadOfPass());
-    }
-
-    private static boolean hasThreadOfPass() {
-        return Thread.getAllStackTraces().keySet().stream()
-                .anyMatch(thread -> thread.getName().equals("highlander-fence"));
     }
 }

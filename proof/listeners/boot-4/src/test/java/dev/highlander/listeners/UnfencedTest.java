@@ -5,82 +5,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
-import dev.highlander.Highlander;
-import dev.highlander.Request;
-import dev.highlander.WhenStuck;
 import dev.highlander.drills.fault.SilentProxy;
-import dev.highlander.jdbc.JdbcLocks;
 import dev.highlander.jdbc.datasource.TermDataSource;
-import dev.highlander.job.Schedule;
 import java.sql.Connection;
-import java.sql.ResultSet;
-import java.sql.Statement;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
-/** Work that the fence can't cover goes on, and gets one warning. */
+/** Work that the strict fence can't cover goes on, and gets one warning. */
 @Tag("thorough")
 class UnfencedTest extends FenceFixture {
     private static final String LOCK = "function pg_catalog.pg_advisory_xact_lock_shared";
     private static final String HIDE_LOCKS =
             "alter " + LOCK + "(bigint) rename to hidden; alter " + LOCK + "(int, int) rename to hidden;";
-
-    @Test
-    void the_first_write_of_each_key_in_autocommit_warns() throws Exception {
-        JdbcTemplate database = new JdbcTemplate(fenced(url));
-
-        new Holder("shop", "by-text").asLoop(() -> database.update(BILL));
-        new Holder("shop", "by-text").asLoop(() -> database.update(BILL));
-        new Holder("shop", "by-handler").asHandler(() -> database.queryForList(BILL + " returning ?", 1));
-        new Holder("shop", "by-batch").asLoop(() -> database.batchUpdate("set work_mem = '8MB'", BILL));
-        judge.execute("alter table orders add primary key (bills)");
-        new Holder("shop", "by-row").asLoop(() -> {
-            try (Connection connection = fenced(url).getConnection();
-                    Statement statement =
-                            connection.createStatement(ResultSet.TYPE_FORWARD_ONLY, ResultSet.CONCUR_UPDATABLE);
-                    ResultSet rows = statement.executeQuery("select bills from orders")) {
-                assertThat(rows.next()).isTrue();
-                rows.deleteRow();
-                return null;
-            }
-        });
-
-        assertThat(List.of("by-text", "by-handler", "by-batch", "by-row"))
-                .allSatisfy(key ->
-                        assertThat(linesWith(key + ":", "@Transactional")).isOne());
-    }
-
-    @Test
-    void reads_transactions_and_the_sql_of_highlander_do_not_warn() throws Exception {
-        DataSource pool = TermDataSource.fenced(new DriverManagerDataSource(url));
-        CountDownLatch done = new CountDownLatch(1);
-        JdbcLocks locks = JdbcLocks.builder().dataSource(pool).notReplicated().connect();
-        opened.push(locks);
-        Highlander node = Highlander.with(locks).whenStuck(WhenStuck.REPORT);
-
-        opened.push(node.schedule("careful", Schedule.oncePerTerm(), run -> {
-            new JdbcTemplate(pool).queryForList("select * from orders for update");
-            try (Connection connection = pool.getConnection()) {
-                connection.setAutoCommit(false);
-                ask(connection, BILL + " returning 1");
-                connection.commit();
-            }
-            node.history();
-            node.request(Request.resume("careful"));
-            done.countDown();
-        }));
-
-        assertThat(done.await(2, TimeUnit.MINUTES)).isTrue();
-        assertThat(linesWith("careful", "@Transactional")).isZero();
-    }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})

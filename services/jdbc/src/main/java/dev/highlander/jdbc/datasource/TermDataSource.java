@@ -1,6 +1,7 @@
 package dev.highlander.jdbc.datasource;
 
 import dev.highlander.Term;
+import dev.highlander.internal.singleton.TermFence.Mode;
 import dev.highlander.jdbc.internal.loan.Detaching;
 import dev.highlander.jdbc.internal.loan.KnownPool;
 import dev.highlander.jdbc.internal.loan.Lender;
@@ -24,6 +25,9 @@ import javax.sql.DataSource;
  * highlander.run("relay", term -> relay(database, term));
  * }</pre>
  *
+ * <p>On Postgres, MySQL and MariaDB, the wrapper also <em>fences</em> the work. An aborted commit is not sent any more, and before its first
+ * statement, each term ends the sessions in which earlier terms of its key have left work. So these can neither commit late nor block it.
+ *
  * <p>A job's run can {@linkplain dev.highlander.Highlander#outlast outlast} a failover. If the locks have the same URL, a call from
  * before the reconnect is aborted too, once its answer can no longer come. That run may take a new connection.
  *
@@ -34,9 +38,9 @@ public final class TermDataSource implements DataSource {
     private final DataSource source;
     private final Lender lender;
 
-    private TermDataSource(DataSource source, boolean isSameForAllThreads, boolean isFenced) {
+    private TermDataSource(DataSource source, boolean isSameForAllThreads, Mode fence) {
         this.source = source;
-        this.lender = new Lender(source, KnownPool.of(source.getClass()), isSameForAllThreads, isFenced);
+        this.lender = new Lender(source, KnownPool.of(source.getClass()), isSameForAllThreads, fence, false);
     }
 
     /**
@@ -47,7 +51,7 @@ public final class TermDataSource implements DataSource {
      * to any other source, to a pool with a hook of the application, and to a driver that wraps another.
      */
     public static DataSource of(DataSource source) {
-        return new TermDataSource(Objects.requireNonNull(source, "source"), false, false);
+        return new TermDataSource(Objects.requireNonNull(source, "source"), false, Mode.DEFAULT);
     }
 
     /**
@@ -56,24 +60,36 @@ public final class TermDataSource implements DataSource {
      */
     public static DataSource ofPool(DataSource pool) {
         return Objects.requireNonNull(pool, "pool") instanceof TermDataSource tied
-                ? new TermDataSource(tied.source, true, tied.lender.isFenced())
-                : new TermDataSource(pool, true, false);
+                ? new TermDataSource(tied.source, true, tied.lender.fence())
+                : new TermDataSource(pool, true, Mode.DEFAULT);
     }
 
     /**
-     * Like {@link #of}, and also fences transactions on Postgres. Before its first statement, each term ends the transactions that earlier
-     * terms of its key have left open, so these can neither commit late nor block it. That costs a round trip in each transaction.
+     * Like {@link #of}, with a strict fence. The work waits for an earlier transaction that it can't end, and a warning names each data
+     * source on which the fence is off. It also ends the sessions of other nodes if the lock store has no identity, as on Redis or Kubernetes.
      *
-     * <p>All nodes must use this method. It does not cover autocommit, {@code BEGIN} and {@code COMMIT} as SQL, or threads without a term.
-     * Deployments that share a database need distinct namespaces. On another database, or if the lock service allows two copies, a
-     * warning says that the fence is off.
+     * <p>All nodes must use this method, and deployments that share a database need distinct namespaces. It costs a round trip in each
+     * transaction.
      *
      * @param source a pool, or the result of {@link #of} or {@link #ofPool}
      */
     public static DataSource fenced(DataSource source) {
+        return with(Mode.STRICT, source);
+    }
+
+    /**
+     * Like {@link #of}, without the fence. Its connections get no marks and no resets, so an earlier copy's commit can arrive late.
+     *
+     * @param source a pool, or the result of {@link #of} or {@link #ofPool}
+     */
+    public static DataSource unfenced(DataSource source) {
+        return with(Mode.OFF, source);
+    }
+
+    private static DataSource with(Mode fence, DataSource source) {
         return Objects.requireNonNull(source, "source") instanceof TermDataSource tied
-                ? new TermDataSource(tied.source, tied.lender.isSameForAllThreads(), true)
-                : new TermDataSource(source, false, true);
+                ? new TermDataSource(tied.source, tied.lender.isSameForAllThreads(), fence)
+                : new TermDataSource(source, false, fence);
     }
 
     /**

@@ -23,8 +23,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     step-down and move that is sent to all instances.
  * @param callPatience How long a request to a singleton waits for an instance that runs it.
  * @param abortConnections Whether the database connections of a singleton are aborted when its key is lost.
- * @param fenceTransactions Whether a new holder ends the transactions that earlier holders have left open in Postgres, so that they can
- *     neither commit late nor block it. It costs a round trip in each transaction.
+ * @param fenceTransactions How a new holder ends the database work that earlier holders have left. By default, it ends what it can. With
+ *     true, it also waits for what it can't end. False switches the fence off.
  * @param postgres Settings of advisory locks on Postgres.
  * @param jdbc Settings of SQL tables.
  * @param redis Settings of Redis.
@@ -42,7 +42,7 @@ public record AddedProperties(
         boolean storedRequestsOnly,
         @DefaultValue("30s") Duration callPatience,
         @DefaultValue("true") boolean abortConnections,
-        boolean fenceTransactions,
+        @Nullable Boolean fenceTransactions,
         Postgres postgres,
         Jdbc jdbc,
         Redis redis,

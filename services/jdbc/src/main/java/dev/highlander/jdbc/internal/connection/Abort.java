@@ -3,6 +3,7 @@ package dev.highlander.jdbc.internal.connection;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +67,15 @@ public final class Abort {
                 return false;
             }
         });
+    }
+
+    /** Call this if the driver has closed the connection behind {@code handle}. HikariCP would otherwise lend it out again. */
+    public static void showToPool(Connection handle) {
+        try (Statement statement = handle.createStatement()) {
+            statement.execute("select 1"); // MariaDB's driver fails only here
+        } catch (SQLException | RuntimeException expected) {
+            // This failure makes the pool evict the connection.
+        }
     }
 
     public static void closeQuietly(@Nullable Connection connection) {

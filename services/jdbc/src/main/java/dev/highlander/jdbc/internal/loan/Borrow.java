@@ -1,13 +1,18 @@
 package dev.highlander.jdbc.internal.loan;
 
 import dev.highlander.internal.singleton.TermFence;
+import dev.highlander.internal.singleton.TermFence.Mode;
 import dev.highlander.jdbc.internal.connection.Abort;
+import dev.highlander.jdbc.internal.connection.KnownDriver;
+import dev.highlander.jdbc.internal.fence.Fence;
+import dev.highlander.jdbc.internal.fence.Unfenced;
 import dev.highlander.jdbc.internal.loan.DetachedCall.Work;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -22,11 +27,12 @@ final class Borrow {
     private final @Nullable Borrow outer;
     private final @Nullable KnownPool pool;
     private final boolean isSameForAllThreads;
+    private final boolean seesAllBorrows;
 
     /** The loans that data sources behind this one have granted meanwhile. */
     private final List<Loan> inner = new ArrayList<>();
 
-    private volatile boolean isFenced;
+    private volatile Mode fenceMode;
 
     Borrow(@Nullable Lender lender, Loan loan) {
         this.loan = loan;
@@ -35,13 +41,22 @@ final class Borrow {
         this.pool = lender == null ? null : lender.pool();
         this.isSameForAllThreads =
                 (lender != null && lender.isSameForAllThreads()) || (outer != null && outer.isSameForAllThreads);
-        this.isFenced = (lender != null && lender.isFenced()) || (scope.fence != null && scope.fence.isRequired());
+        this.seesAllBorrows = lender != null && lender.seesAllBorrows();
+        if (lender != null && lender.fence() != Mode.DEFAULT) {
+            fenceMode = lender.fence();
+        } else if (outer != null) {
+            fenceMode = outer.fenceMode;
+        } else {
+            fenceMode = scope.fence == null ? Mode.OFF : scope.fence.mode();
+        }
     }
 
-    /** Passes the wish for the fence outwards, because the outermost connection may be the only one that stays tied. */
-    static void fenceThoseInProgress() {
-        for (Borrow each = CURRENT.get(); each != null; each = each.outer) {
-            each.isFenced = true;
+    /** Passes the choice of a data source on to those in front of it, because the outermost connection may be the only one that stays tied. */
+    static void passOutwards(Mode chosen) {
+        if (chosen != Mode.DEFAULT) {
+            for (Borrow each = CURRENT.get(); each != null; each = each.outer) {
+                each.fenceMode = chosen;
+            }
         }
     }
 
@@ -69,7 +84,9 @@ final class Borrow {
         boolean mayDetach = profile != null ? profile.mayDetachBorrow() : pool != null || isSameForAllThreads;
         boolean detaches = mayDetach && scope.detachesBorrow(pool);
         loan.waitsInPlace.set(!detaches);
-        Connection handle = detaches ? detach(() -> run(request), Abort::closeQuietly) : run(request);
+        Connection handle = detaches
+                ? RecentConnections.takeAlong(source, () -> run(request), work -> detach(work, Abort::closeQuietly))
+                : run(request);
         loan.waitsInPlace.set(false);
         Borrowed borrowed = examine(handle, profile);
         if (profile != null && !borrowed.route().mayDetach()) {
@@ -98,7 +115,7 @@ final class Borrow {
     }
 
     private Borrowed examine(Connection handle, @Nullable PoolProfile profile) throws SQLException {
-        if (pool == null || !(scope.needsProxy(pool) || isFenced)) {
+        if (pool == null || !(scope.needsProxy(pool) || fenceMode != Mode.OFF)) {
             return new Borrowed(handle, unexaminedRoute());
         }
         Connection below = pool.below(handle);
@@ -142,8 +159,11 @@ final class Borrow {
         if (outer != null) {
             outer.inner.add(tied.loan);
         }
-        if (isFenced) {
-            fence(tied);
+        try {
+            fence(tied, borrowed);
+        } catch (SQLException | RuntimeException e) {
+            Abort.closeQuietly(tied.proxy());
+            throw e;
         }
         return tied.proxy();
     }
@@ -161,15 +181,35 @@ final class Borrow {
         }
     }
 
-    private void fence(TiedConnection tied) throws SQLException {
+    private void fence(TiedConnection tied, Borrowed borrowed) throws SQLException {
         TermFence fence = scope.fence;
-        if (fence != null && Unfenced.isOn(fence, loan.source()) && scope.allowsFence()) {
-            try {
-                tied.fence(fence);
-            } catch (SQLException | RuntimeException e) {
-                Abort.closeQuietly(tied.proxy());
-                throw e;
-            }
+        if (fence != null && isFenced(fence, borrowed)) {
+            boolean isPooled = pool != null && pool != KnownPool.UNPOOLED && !borrowed.isWrapped();
+            Fence.Origin origin = new Fence.Origin(
+                    tied.handle,
+                    loan.source(),
+                    isPooled ? borrowed.driver() : null,
+                    pool != null || isSameForAllThreads,
+                    seesAllBorrows);
+            tied.fence(fence, fenceMode == Mode.STRICT, origin);
+        } else if (seesAllBorrows) {
+            tied.removeMarks();
         }
+    }
+
+    /** By default, a handler on another database keeps the pool's own connection, and nothing is logged. */
+    private boolean isFenced(TermFence fence, Borrowed borrowed) {
+        if (fenceMode == Mode.OFF) {
+            return false;
+        }
+        boolean isStrict = fenceMode == Mode.STRICT;
+        Optional<String> whyOff = fence.whyOff();
+        if (isStrict) {
+            whyOff.ifPresent(why -> Unfenced.report(loan.source(), why));
+        }
+        Connection driver = borrowed.driver();
+        return whyOff.isEmpty()
+                && scope.allowsFence(isStrict)
+                && (isStrict || driver == null || Fence.supports(driver));
     }
 }

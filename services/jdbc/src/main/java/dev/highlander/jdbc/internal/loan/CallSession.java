@@ -6,6 +6,7 @@ import dev.highlander.internal.reservation.Reserver;
 import dev.highlander.internal.shared.Moment;
 import dev.highlander.internal.shared.SessionQuestion;
 import dev.highlander.internal.shared.SessionQuestion.Answer;
+import dev.highlander.jdbc.internal.connection.LoanLog;
 import dev.highlander.jdbc.internal.connection.SessionAsker;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;

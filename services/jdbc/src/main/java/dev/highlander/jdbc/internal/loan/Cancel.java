@@ -1,5 +1,6 @@
 package dev.highlander.jdbc.internal.loan;
 
+import dev.highlander.jdbc.internal.connection.KnownDriver;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;

@@ -3,6 +3,9 @@ package dev.highlander.jdbc.internal.loan;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import dev.highlander.jdbc.internal.connection.Abort;
+import dev.highlander.jdbc.internal.connection.KnownDriver;
+import dev.highlander.jdbc.internal.connection.LoanLog;
+import dev.highlander.jdbc.internal.fence.Fence;
 import dev.highlander.lock.Key;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
@@ -20,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>The statement is cancelled, because closing the socket alone does not stop it on the server.
- *   <li>The connection is aborted.
+ *   <li>The connection is aborted. During a commit, its {@link Fence} has made that a reset.
  *   <li>The child stops waiting for a {@link DetachedCall} that has survived these steps.
  *   <li>After an outage, {@link SessionEnding} ends the session, because the server may not have heard of the abort.
  * </ol>
@@ -72,6 +75,7 @@ final class Cut {
     private final Calls calls;
     private final SessionEnding ending;
     private final @Nullable DataSource pool;
+    private final @Nullable Fence fence;
 
     /** Whether the child is closing the connection, which may then have another user at any moment. */
     private final boolean isClosing;
@@ -94,7 +98,8 @@ final class Cut {
             Calls calls,
             boolean isClosing,
             SessionEnding ending,
-            @Nullable DataSource pool) {
+            @Nullable DataSource pool,
+            @Nullable Fence fence) {
         this.key = key;
         this.reason = reason;
         this.borrowed = borrowed;
@@ -102,6 +107,7 @@ final class Cut {
         this.isClosing = isClosing;
         this.ending = ending;
         this.pool = pool;
+        this.fence = fence;
     }
 
     /** Returns at once. The abort follows the cancel after {@code cancelMillis} at the latest. */
@@ -147,6 +153,9 @@ final class Cut {
     private void discard() {
         CompletableFuture.allOf(abortReturned, cancelReturned, calls.ended()).join();
         Connection handle = borrowed.handle();
+        if (fence != null && Abort.hasClosed(borrowed.driver())) {
+            Abort.showToPool(handle);
+        }
         try {
             handle.createStatement().close();
             // The connection has survived, as on H2 or MariaDB.
@@ -217,7 +226,9 @@ final class Cut {
                         this::reportCalls,
                         CompletableFuture.delayedExecutor(REPORT_MILLIS, MILLISECONDS, DetachedCall.THREADS));
             }
-            if (isStillLent() && mayAbort()) {
+            if (fence != null && isStillLent() && fence.abortBySocket(isClosing)) {
+                DetachedCall.THREADS.execute(this::reportAbort);
+            } else if (isStillLent() && mayAbort()) {
                 DetachedCall.THREADS.execute(this::reportAbort);
                 ending.noteSession(borrowed);
                 abortNow();
@@ -226,6 +237,9 @@ final class Cut {
         } catch (SQLException | RuntimeException | AbstractMethodError e) {
             LoanLog.LOG.log(Level.WARNING, "A connection of the singleton " + key + " can't be aborted.", e);
         } finally {
+            if (fence != null) {
+                fence.abandonIfClosed();
+            }
             abortReturned.complete(true);
         }
     }

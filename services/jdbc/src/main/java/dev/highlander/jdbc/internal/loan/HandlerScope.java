@@ -32,8 +32,13 @@ public final class HandlerScope extends Scope {
         }
 
         /** Whether the fence may make the handler fail, because its message can be kept. */
-        default boolean allowsFence() {
+        default boolean allowsFence(boolean isStrict) {
             return false;
+        }
+
+        /** Whether the source of the current thread's message is certain to offer it again if it is kept. */
+        default boolean getsItemAgain() {
+            return true;
         }
 
         /** Keeps the message of the current thread with its source. */
@@ -156,8 +161,13 @@ public final class HandlerScope extends Scope {
     }
 
     @Override
-    boolean allowsFence() {
-        return owner.allowsFence();
+    boolean allowsFence(boolean isStrict) {
+        return owner.allowsFence(isStrict);
+    }
+
+    @Override
+    boolean getsItemAgain() {
+        return owner.getsItemAgain();
     }
 
     @Override

@@ -1,5 +1,7 @@
 package dev.highlander.jdbc.internal.loan;
 
+import dev.highlander.jdbc.internal.connection.KnownDriver;
+import dev.highlander.jdbc.internal.fence.Fence;
 import java.lang.reflect.Method;
 import java.sql.CallableStatement;
 import java.sql.Connection;
@@ -82,6 +84,22 @@ final class JdbcMethod {
         returnsJdbcObject = result == Connection.class || WRAPPED.contains(result);
         returnsDriverObject =
                 result == Connection.class || !result.getPackageName().startsWith("java.");
+    }
+
+    /** {@code subject} is the call's first argument. */
+    Fence.Call forFence(@Nullable Object subject) {
+        if (executes) {
+            return endsBatch ? Fence.Call.BATCH : Fence.Call.STATEMENT;
+        }
+        return switch (name) {
+            // The driver makes the statement for a row of a result set. A rollback to a savepoint would drop a later
+            // mark.
+            case "insertRow", "updateRow", "deleteRow", "setSavepoint" -> Fence.Call.STATEMENT;
+            case "commit" -> Fence.Call.COMMIT;
+            case "setAutoCommit" -> Boolean.TRUE.equals(subject) ? Fence.Call.COMMIT : Fence.Call.OTHER;
+            case "rollback" -> subject == null ? Fence.Call.ROLLBACK : Fence.Call.OTHER;
+            default -> Fence.Call.OTHER;
+        };
     }
 
     static JdbcMethod of(Method method) {

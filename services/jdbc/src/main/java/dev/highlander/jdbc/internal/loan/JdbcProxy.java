@@ -1,5 +1,6 @@
 package dev.highlander.jdbc.internal.loan;
 
+import dev.highlander.jdbc.internal.fence.Fence;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -136,6 +137,7 @@ final class JdbcProxy implements InvocationHandler {
         }
         Object result;
         if (owner.answersAtOnce(known)) {
+            owner.finishFenceIfUntied();
             result = call(method, arguments);
         } else {
             Object subject = arguments.length > 0 ? arguments[0] : sql;

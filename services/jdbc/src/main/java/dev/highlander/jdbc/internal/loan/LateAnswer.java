@@ -6,6 +6,7 @@ import dev.highlander.internal.reservation.AbortedSessions;
 import dev.highlander.internal.shared.Moment;
 import dev.highlander.internal.shared.SessionQuestion;
 import dev.highlander.internal.shared.SessionQuestion.Answer;
+import dev.highlander.jdbc.internal.connection.LoanLog;
 import java.lang.System.Logger.Level;
 import java.util.concurrent.CompletableFuture;
 

@@ -1,6 +1,8 @@
 package dev.highlander.jdbc.internal.loan;
 
 import dev.highlander.Term;
+import dev.highlander.internal.singleton.TermFence.Mode;
+import dev.highlander.jdbc.internal.fence.Fence;
 import dev.highlander.jdbc.internal.loan.DetachedCall.Work;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -13,16 +15,23 @@ import org.jspecify.annotations.Nullable;
  *
  * @param pool null if the source is no known pool
  * @param isSameForAllThreads whether the application has said that nothing in the source depends on its thread
- * @param isFenced whether the application has asked for the fence on this source
+ * @param fence the mode that the application has chosen for this source. With the default, that of the node applies
+ * @param seesAllBorrows whether the source is a HikariCP from which the application borrows only through a lender
  */
-public record Lender(DataSource source, @Nullable KnownPool pool, boolean isSameForAllThreads, boolean isFenced) {
+public record Lender(
+        DataSource source, @Nullable KnownPool pool, boolean isSameForAllThreads, Mode fence, boolean seesAllBorrows) {
     /** Runs {@code request}, which calls the source. A thread that works for no singleton gets its result unchanged. */
     public Connection lend(Work<Connection> request) throws SQLException {
-        if (isFenced) {
-            Borrow.fenceThoseInProgress();
-        }
+        Borrow.passOutwards(fence);
         Loan loan = openLoan();
-        return loan == null ? request.run() : new Borrow(this, loan).take(request);
+        if (loan != null) {
+            return new Borrow(this, loan).take(request);
+        }
+        Connection connection = request.run();
+        if (seesAllBorrows) {
+            Fence.removeMarks(connection);
+        }
+        return connection;
     }
 
     /** Opens a loan in the scope of the current thread. Null if that thread works for no singleton. */

@@ -1,5 +1,7 @@
 package dev.highlander.jdbc.internal.loan;
 
+import dev.highlander.jdbc.internal.connection.KnownDriver;
+import dev.highlander.jdbc.internal.connection.LoanLog;
 import dev.highlander.jdbc.internal.connection.PoolSettings;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;

@@ -1,5 +1,6 @@
 package dev.highlander.jdbc.internal.loan;
 
+import dev.highlander.jdbc.internal.connection.KnownDriver;
 import java.sql.Connection;
 import java.sql.Statement;
 import org.jspecify.annotations.Nullable;
@@ -60,15 +61,20 @@ record Route(Detached detached, @Nullable KnownDriver driver, boolean mayCloseSl
 
     /** Whether an abort ends this call of the current thread, unless another call holds the driver's locks or has filled the socket. */
     boolean isAbortable(Connection connection, Object target, JdbcMethod method, long requestBytes) {
-        return trustsAbort()
-                && method.isOrdinary
+        return method.isOrdinary
                 // The abort of a TLS socket waits for its writer, and no abort ends the read of a stream parameter.
                 && requestBytes < RequestSize.LARGE_BYTES
-                // An interrupt closes the socket of a virtual thread, so a graceful stop would break its statement.
-                && !Thread.currentThread().getClass().getName().equals("java.lang.VirtualThread")
+                && isAbortable(connection)
                 // After its timeout, a statement awaits the answer to the driver's own cancel, even if it is aborted.
                 && !(method.executes
-                        && OwnQuestion.ask((Statement) target, Statement.class, Statement::getQueryTimeout) != 0)
+                        && OwnQuestion.ask((Statement) target, Statement.class, Statement::getQueryTimeout) != 0);
+    }
+
+    /** The same for a small statement without a timeout. */
+    boolean isAbortable(Connection connection) {
+        return trustsAbort()
+                // An interrupt closes the socket of a virtual thread, so a graceful stop would break its statement.
+                && !Thread.currentThread().getClass().getName().equals("java.lang.VirtualThread")
                 // After a socket timeout, the close of a TLS socket waits as long again, even if it is aborted.
                 && !(mayCloseSlowly
                         && OwnQuestion.ask(connection, Connection.class, Connection::getNetworkTimeout) != 0);

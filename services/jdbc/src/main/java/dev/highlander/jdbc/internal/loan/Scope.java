@@ -49,7 +49,12 @@ abstract class Scope {
     void afterBorrow(Loan loan) {}
 
     /** Whether the fence may make this work fail. */
-    boolean allowsFence() {
+    boolean allowsFence(boolean isStrict) {
+        return true;
+    }
+
+    /** Whether the work's item comes again if the fence makes it fail now. The default fence waits for that. Ask on the work's own thread. */
+    boolean getsItemAgain() {
         return true;
     }
 

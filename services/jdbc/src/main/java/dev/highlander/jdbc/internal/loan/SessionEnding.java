@@ -6,6 +6,8 @@ import dev.highlander.internal.shared.Moment;
 import dev.highlander.internal.shared.SessionQuestion.Answer;
 import dev.highlander.jdbc.internal.connection.Abort;
 import dev.highlander.jdbc.internal.connection.BackendPid;
+import dev.highlander.jdbc.internal.connection.KnownDriver;
+import dev.highlander.jdbc.internal.connection.LoanLog;
 import dev.highlander.jdbc.internal.connection.PublicUrl;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;

@@ -7,6 +7,7 @@ import dev.highlander.internal.shared.Moment;
 import dev.highlander.internal.thread.ConnectionHook;
 import dev.highlander.internal.thread.Daemons;
 import dev.highlander.jdbc.internal.connection.Abort;
+import dev.highlander.jdbc.internal.connection.LoanLog;
 import dev.highlander.jdbc.internal.connection.PoolSettings;
 import dev.highlander.jdbc.internal.connection.PublicUrl;
 import dev.highlander.lock.Subscription;

@@ -5,7 +5,11 @@ import dev.highlander.internal.shared.SessionQuestion;
 import dev.highlander.internal.singleton.TermFence;
 import dev.highlander.jdbc.internal.connection.Abort;
 import dev.highlander.jdbc.internal.connection.BackendPid;
+import dev.highlander.jdbc.internal.connection.KnownDriver;
+import dev.highlander.jdbc.internal.connection.LoanLog;
+import dev.highlander.jdbc.internal.fence.Fence;
 import dev.highlander.jdbc.internal.loan.DetachedCall.Work;
+import dev.highlander.lock.Subscription;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -72,18 +76,40 @@ final class TiedConnection {
         return scope.followsStatements() || fence != null;
     }
 
-    /** Fences all later transactions. If the driver's connection is known, its database is cleared now, before a transaction can begin. */
-    void fence(TermFence term) throws SQLException {
+    /** Fences all later work. If the driver's connection is known, its database is cleared now, before a transaction can begin. */
+    void fence(TermFence term, boolean isStrict, Fence.Origin origin) throws SQLException {
         if (fence != null) {
             return;
         }
-        Fence made = new Fence(term, loan.source(), borrowed, scope.term, () -> ensureNoSuccessor(term));
+        Fence made = new Fence(term, isStrict, origin, scope.term, () -> ensureNoSuccessor(term));
+        if (isStrict || scope.getsItemAgain()) {
+            made.activate();
+        }
         fence = made;
-        if (made.needsEarlyClearing()) {
-            await(begin(handle, "getConnection", false), () -> {
-                made.clearEarly();
+        if (made.needsStart()) {
+            await(begin(handle, "getConnection", route.isAbortable(innermost())), () -> {
+                noteUrl();
+                made.start();
                 return Optional.empty();
             });
+        }
+    }
+
+    /** Removes the marks that an earlier borrower has left, for work that the fence does not cover. */
+    void removeMarks() throws SQLException {
+        if (fence == null && Fence.hasMarks(handle)) {
+            await(begin(handle, "getConnection", false), () -> {
+                Fence.removeMarks(handle);
+                return Optional.empty();
+            });
+        }
+    }
+
+    /** Keeps a successor from ending a connection that the application goes on using outside its term. */
+    void finishFenceIfUntied() {
+        Fence present = fence;
+        if (present != null && !isTied() && !Abort.hasClosed(handle)) {
+            present.finish(false);
         }
     }
 
@@ -152,6 +178,10 @@ final class TiedConnection {
             Object target, JdbcMethod method, @Nullable Object subject, long requestBytes, Work<Optional<Object>> work)
             throws SQLException {
         scope.cutIfDue(loan);
+        Fence present = fence;
+        if (present != null && method.executes && !present.isActive() && scope.getsItemAgain()) {
+            present.activate();
+        }
         boolean isAbortable =
                 !isCut() && isUndisturbed() && route.isAbortable(innermost(), target, method, requestBytes);
         return await(begin(target, method.name, isAbortable), () -> {
@@ -162,11 +192,14 @@ final class TiedConnection {
             } else if (method.cancels && cancelsInPlaceOfDriver(target, method)) {
                 return Optional.empty();
             }
-            Fence present = fence;
-            if (present != null) {
-                present.before(method, subject, hasHandedOutDriverObject);
+            if (present == null) {
+                return work.run();
             }
-            return work.run();
+            String sql = method.executes && subject instanceof String text ? text : "";
+            Subscription reset = present.before(method.forFence(subject), sql, hasHandedOutDriverObject);
+            try (reset) {
+                return work.run();
+            }
         });
     }
 
@@ -196,6 +229,7 @@ final class TiedConnection {
             await(closing, () -> {
                 try (handle) {
                     cancelsInPlaceOfDriver(handle, method);
+                    finishFence();
                     return Optional.empty();
                 } finally {
                     synchronized (this) {
@@ -205,10 +239,24 @@ final class TiedConnection {
                 }
             });
         } else if (!isTied()) {
+            finishFenceIfUntied();
             handle.close();
         } else if (isCut()) {
             Objects.requireNonNull(cut).close();
         }
+    }
+
+    private void finishFence() throws SQLException {
+        Fence present = fence;
+        if (present == null || Abort.hasClosed(handle)) {
+            return;
+        }
+        if (present.hasMarksToRemove() && calls.list().size() > 1) {
+            Cancel.send(
+                    handle,
+                    calls.list()); // the close would do that, but the marks can't go before the other call has ended
+        }
+        present.finish(true);
     }
 
     private synchronized @Nullable Call beginClose(boolean isAbortable) throws SQLException {
@@ -230,7 +278,12 @@ final class TiedConnection {
 
     private Optional<Object> await(Call call, Work<Optional<Object>> work) throws SQLException {
         try {
-            return call.isInPlace ? run(call, work) : detach(() -> run(call, work));
+            if (call.isInPlace) {
+                return run(call, work);
+            }
+            return state == State.CLOSING
+                    ? RecentConnections.takeAlong(loan.source(), () -> run(call, work), this::detach)
+                    : detach(() -> run(call, work));
         } catch (SQLException e) {
             Fence present = fence;
             if (present != null && present.mayHaveCaused(e)) {
@@ -246,6 +299,10 @@ final class TiedConnection {
             return work.run();
         } catch (SQLException e) {
             call.failed(e);
+            Fence present = fence;
+            if (present != null) {
+                present.abandonIfClosed();
+            }
             throw e;
         } finally {
             calls.end(call);
@@ -344,7 +401,7 @@ final class TiedConnection {
     }
 
     private Cut newCut(Cut.Reason reason) {
-        return new Cut(scope.term.key(), reason, borrowed, calls, state == State.CLOSING, ending, loan.source());
+        return new Cut(scope.term.key(), reason, borrowed, calls, state == State.CLOSING, ending, loan.source(), fence);
     }
 
     /** Lets the connection outlive its term, unless it is cut already. */

@@ -4,6 +4,7 @@ import static dev.highlander.jdbc.internal.connection.Getters.LENIENT;
 
 import dev.highlander.internal.settings.WrapperSchemes;
 import dev.highlander.jdbc.internal.connection.Abort;
+import dev.highlander.jdbc.internal.connection.KnownDriver;
 import dev.highlander.jdbc.internal.connection.PoolSettings;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;

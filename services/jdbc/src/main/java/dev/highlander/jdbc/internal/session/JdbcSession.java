@@ -222,8 +222,10 @@ public final class JdbcSession {
     /** Has the schema in which the tables were found. Its quotes are left out, because on MySQL they depend on the session. */
     Optional<LockScope> scope() {
         return Optional.ofNullable(location)
-                .map(found -> found.prefix().replace("\"", "").replace("`", ""))
-                .map(prefix -> new LockScope("tables " + prefix, identity.namespace()));
+                .map(found -> new LockScope(
+                        "tables " + found.prefix().replace("\"", "").replace("`", ""),
+                        identity.namespace(),
+                        found.storeIdentity()));
     }
 
     Optional<String> jdbcUrl() {

@@ -11,6 +11,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -121,6 +122,36 @@ final class Admission {
             throw new RefusedException(Problems.replica(PublicUrl.of(url), roles.contains(Dialect.REPLICA)));
         }
         return roles;
+    }
+
+    /**
+     * Reads the identity for the marks of the fence, which any login may do. On MySQL and MariaDB, it changes in a failover. Older versions
+     * of MariaDB have no id, and two containers can agree in all the other variables, so the age of the tables counts too.
+     */
+    String storeIdentity() throws SQLException {
+        String query = switch (dialect) {
+            case POSTGRES ->
+                "select system_identifier || ' ' || d.oid from pg_control_system(), pg_database d"
+                        + " where datname = current_database()";
+            case MYSQL -> "select @@server_uuid";
+            case MARIADB ->
+                "select concat(group_concat(variable_value order by variable_name), ',', (select unix_timestamp(create_time)"
+                        + " from information_schema.tables where table_schema = database() and table_name = 'highlander_server'))"
+                        + " from information_schema.global_variables"
+                        + " where variable_name in ('SERVER_UID', 'SERVER_ID', 'HOSTNAME', 'PORT', 'DATADIR')";
+            default -> "";
+        };
+        if (query.isEmpty() || identity.isPortable() || identity.name().equals(TableDirectory.VISITOR)) {
+            return "";
+        }
+        try {
+            return String.join("", statements.query(Sql.of(query), row -> Objects.toString(row.getString(1), "")));
+        } catch (SQLException e) {
+            if (Errors.isRefused(e) || Errors.meaningOf(e) == Errors.Meaning.OTHER) {
+                return ""; // a database that only imitates a known one may reject the query with an error of its own
+            }
+            throw e;
+        }
     }
 
     @Nullable

@@ -229,7 +229,8 @@ public final class Tables {
         location = new TableLocation(
                 statements.dialect(),
                 location == null ? statements.fullPrefix() : location.prefix(),
-                server.incarnation());
+                server.incarnation(),
+                admission.storeIdentity());
         return server;
     }
 

@@ -234,6 +234,6 @@ public final class PostgresReservations implements ReservationShelf {
     /** The schema of a ledger is left out, because advisory locks exclude each other across schemas. */
     @Override
     public Optional<LockScope> scope() {
-        return Optional.of(new LockScope("postgres", namespace));
+        return Optional.of(new LockScope("postgres", namespace, session.storeIdentity()));
     }
 }

@@ -46,6 +46,7 @@ public final class Admission {
     private boolean showsLog;
     private @Nullable Places places;
     private @Nullable String serverStart;
+    private String storeIdentity = "";
 
     /** {@code failing} belongs to {@link Batch}, and is the same for all sessions of a node. */
     Admission(
@@ -69,6 +70,7 @@ public final class Admission {
      * @param backend the number of the session's backend
      * @param timeline how to read the timeline of the server
      * @param serverStart when the server has started, or null if it refuses to tell
+     * @param storeIdentity tells this server and database from all others but their copies; empty if the server refuses to tell
      * @param ledger the ledger that the session keeps, or null
      */
     record Admitted(
@@ -76,6 +78,7 @@ public final class Admission {
             Timeline timeline,
             Places places,
             @Nullable String serverStart,
+            String storeIdentity,
             @Nullable LedgerAccess ledger) {}
 
     /**
@@ -127,6 +130,10 @@ public final class Admission {
                 "select extract(epoch from pg_postmaster_start_time())::text",
                 List.of(),
                 rows -> serverStart = rows.next() ? rows.getString(1) : null);
+        batch.attempt(
+                "select system_identifier || ' ' || d.oid from pg_control_system(), pg_database d where datname = current_database()",
+                List.of(),
+                rows -> storeIdentity = rows.next() ? rows.getString(1) : "");
         mark.checkRights(batch);
         neighbours.findTables(batch);
         batch.send();
@@ -148,7 +155,8 @@ public final class Admission {
         ledger.prepare(batch);
         batch.sendOnce();
         Places known = Objects.requireNonNull(places);
-        return new Admitted(backend, timeline, known, serverStart, ledger.admit(known.database(), migrations));
+        return new Admitted(
+                backend, timeline, known, serverStart, storeIdentity, ledger.admit(known.database(), migrations));
     }
 
     /** Refuses other databases that speak the protocol of Postgres. Their advisory locks may not be exclusive. */

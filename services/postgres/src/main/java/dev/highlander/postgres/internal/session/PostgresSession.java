@@ -108,6 +108,7 @@ public final class PostgresSession implements Runnable {
     private volatile Supplier<Subscription> room = () -> () -> {};
     private volatile boolean hasReservedRun;
     private volatile Optional<String> jdbcUrl = Optional.empty();
+    private volatile String storeIdentity = "";
     private int readsToWarmUp;
     private long retry = Intervals.FIRST_RETRY_NANOS;
     private volatile long connectedAt;
@@ -395,6 +396,11 @@ public final class PostgresSession implements Runnable {
         hasReservedRun = isUrgent;
     }
 
+    /** Empty before the first connection, or if the server refuses to tell. */
+    public String storeIdentity() {
+        return storeIdentity;
+    }
+
     public Optional<String> jdbcUrl() {
         return jdbcUrl;
     }
@@ -552,6 +558,7 @@ public final class PostgresSession implements Runnable {
                     Objects.requireNonNullElse(link.connection().getMetaData().getURL(), "");
             jdbcUrl = Optional.of(ConnectorInstance.addTo(url, connector.driverProperties()));
             servers.saw(admitted.serverStart());
+            storeIdentity = admitted.storeIdentity();
             if (listens) {
                 lifelines.connected(url);
             }

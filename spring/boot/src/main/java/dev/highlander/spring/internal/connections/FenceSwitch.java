@@ -1,5 +1,6 @@
 package dev.highlander.spring.internal.connections;
 
+import dev.highlander.internal.singleton.TermFence.Mode;
 import dev.highlander.lock.Key;
 import java.lang.System.Logger.Level;
 import java.util.Set;
@@ -11,7 +12,7 @@ import org.springframework.boot.context.properties.source.InvalidConfigurationPr
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.Environment;
 
-/** Reads {@code highlander.fence-transactions}, and says where it has no effect. */
+/** Reads {@code highlander.fence-transactions}, and says where the value {@code true} has no effect. */
 public final class FenceSwitch {
     private static final String PROPERTY = "highlander.fence-transactions";
     private static final System.Logger LOG = System.getLogger("dev.highlander.spring");
@@ -19,8 +20,15 @@ public final class FenceSwitch {
 
     private FenceSwitch() {}
 
-    public static boolean isOn(Environment environment) {
-        return Binder.get(environment).bind(PROPERTY, Boolean.class).orElseGet(() -> false);
+    public static Mode modeOf(Environment environment) {
+        return Binder.get(environment)
+                .bind(PROPERTY, Boolean.class)
+                .map(isOn -> isOn ? Mode.STRICT : Mode.OFF)
+                .orElseGet(() -> Mode.DEFAULT);
+    }
+
+    private static boolean isOn(Environment environment) {
+        return modeOf(environment) == Mode.STRICT;
     }
 
     /** Fails the start if the switch is on, but the data sources get no proxies. */

@@ -53,6 +53,9 @@ public final class HandlerCutOff {
     private volatile boolean refusesConnections;
     private volatile boolean isCalledOff;
 
+    /** A listener is cut off only if its broker delivers an unacknowledged message again. */
+    private volatile BooleanSupplier redelivery = () -> true;
+
     private HandlerCutOff(@Nullable Term term, @Nullable CutOff decision, boolean keepsInterrupt) {
         this.term = term;
         this.decision = decision;
@@ -91,7 +94,10 @@ public final class HandlerCutOff {
 
     private static HandlerCutOff watched(Term term, @Nullable CutOff decision, boolean keepsInterrupt) {
         HandlerCutOff cutOff = new HandlerCutOff(term, decision, keepsInterrupt);
-        if (decision == null && TermFence.of(term).filter(TermFence::isRequired).isPresent()) {
+        if (decision == null
+                && TermFence.of(term)
+                        .filter(fence -> fence.mode() == TermFence.Mode.STRICT)
+                        .isPresent()) {
             FenceSwitch.warnOfUnfencedHandlers(term.key());
         }
         Optional<String> url = Reserver.of(term).jdbcUrl();
@@ -146,6 +152,11 @@ public final class HandlerCutOff {
 
     public boolean hasBegun() {
         return decision != null && decision.hasBegun() && !isCalledOff;
+    }
+
+    /** Lets the default fence cover a handler only from the moment when {@code isCertain} says so on its thread. */
+    public void askAboutRedelivery(BooleanSupplier isCertain) {
+        redelivery = isCertain;
     }
 
     /** Leaves the handlers alone, because a failure would lose a message. */
@@ -219,12 +230,17 @@ public final class HandlerCutOff {
         }
 
         @Override
-        public boolean allowsFence() {
+        public boolean allowsFence(boolean isStrict) {
             boolean canKeepMessage = isPossible() && !isCalledOff;
-            if (!canKeepMessage) {
+            if (!canKeepMessage && isStrict) {
                 FenceSwitch.warnOfUnfencedHandlers(Objects.requireNonNull(term).key());
             }
             return canKeepMessage;
+        }
+
+        @Override
+        public boolean getsItemAgain() {
+            return !isCalledOff && redelivery.getAsBoolean();
         }
 
         @Override

@@ -2,7 +2,7 @@ package dev.highlander.spring.internal.connections;
 
 import dev.highlander.internal.singleton.TermFence;
 import dev.highlander.internal.thread.Daemons;
-import dev.highlander.jdbc.internal.loan.ClearingPass;
+import dev.highlander.jdbc.internal.fence.ClearingPass;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
@@ -22,6 +22,7 @@ final class TakeoverClearing implements Consumer<TermFence> {
     private static final Duration THREAD_IDLE_TIME = Duration.ofSeconds(1);
 
     private final ConfigurableListableBeanFactory beans;
+    private final boolean isStrict;
     private final Batches newTerms;
 
     /** Only the thread of {@link #newTerms} uses this map. */
@@ -29,7 +30,8 @@ final class TakeoverClearing implements Consumer<TermFence> {
 
     private volatile boolean isOpen;
 
-    TakeoverClearing(ConfigurableListableBeanFactory beans) {
+    TakeoverClearing(ConfigurableListableBeanFactory beans, boolean isStrict) {
+        this.isStrict = isStrict;
         this.beans = beans;
         this.newTerms = new Batches(this::passToPools);
     }
@@ -49,9 +51,14 @@ final class TakeoverClearing implements Consumer<TermFence> {
         isOpen = false;
     }
 
+    /** Only the strict fence starts a pool, because an application may want to connect late, or never. */
     private void passToPools(List<TermFence> terms) {
-        for (DataSource each : PostgresPools.primaryAndStarted(beans)) {
-            ofPools.computeIfAbsent(each, pool -> new Batches(batch -> ClearingPass.run(pool, batch)))
+        terms.removeIf(term -> term.marks(isStrict).ofWork().isEmpty());
+        if (terms.isEmpty()) {
+            return;
+        }
+        for (DataSource each : FencedPools.started(beans, isStrict)) {
+            ofPools.computeIfAbsent(each, pool -> new Batches(batch -> ClearingPass.run(pool, batch, isStrict)))
                     .add(terms);
         }
     }

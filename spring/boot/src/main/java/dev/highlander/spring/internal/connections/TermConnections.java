@@ -4,6 +4,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.pool.ProxyConnection;
 import dev.highlander.Highlander;
 import dev.highlander.internal.singleton.TermFence;
+import dev.highlander.internal.singleton.TermFence.Mode;
 import dev.highlander.jdbc.datasource.TermDataSource;
 import dev.highlander.jdbc.internal.loan.Detaching;
 import dev.highlander.jdbc.internal.loan.KnownPool;
@@ -67,22 +68,28 @@ public final class TermConnections extends AbstractBeanFactoryAwareAdvisingPostP
     /** The data sources that other beans already hold, because of a circular dependency. Spring refuses a proxy for them. */
     private final transient Set<String> handedOut = ConcurrentHashMap.newKeySet();
 
-    private final boolean fencesTransactions;
+    /** The pools that Boot has made, and that the application can reach only by their proxies. It may keep one of its own in a field. */
+    private final transient Set<Object> poolsOfBoot = ConcurrentHashMap.newKeySet();
 
-    /** Null unless transactions are fenced. */
+    private final Mode fenceMode;
+
+    /** These are null until the factory is known. */
+    private transient @Nullable ConfigurableListableBeanFactory beans;
+
     private transient @Nullable TakeoverClearing clearing;
 
-    public TermConnections(boolean fencesTransactions) {
-        this.fencesTransactions = fencesTransactions;
-        advisor = new DefaultPointcutAdvisor(new Methods(), new Tie());
+    public TermConnections(Mode fenceMode) {
+        this.fenceMode = fenceMode;
+        advisor = new DefaultPointcutAdvisor(new Methods(), new Tie(poolsOfBoot));
         setProxyTargetClass(true);
         setOrder(HIGHEST_PRECEDENCE);
     }
 
     @Override
-    public void setBeanFactory(BeanFactory beans) {
-        super.setBeanFactory(beans);
-        clearing = fencesTransactions ? new TakeoverClearing((ConfigurableListableBeanFactory) beans) : null;
+    public void setBeanFactory(BeanFactory factory) {
+        super.setBeanFactory(factory);
+        beans = (ConfigurableListableBeanFactory) factory;
+        clearing = new TakeoverClearing(beans, fenceMode == Mode.STRICT);
     }
 
     @Override
@@ -112,7 +119,7 @@ public final class TermConnections extends AbstractBeanFactoryAwareAdvisingPostP
     public Object postProcessAfterInitialization(Object bean, String name) {
         // Here, because another bean may start a singleton as soon as it has either of the two.
         if (clearing != null && (bean instanceof Highlander node ? node.locks() : bean) instanceof Locks locks) {
-            TermFence.requireOn(locks, clearing);
+            TermFence.configure(locks, fenceMode, clearing);
         }
         if (handedOut.remove(name)) {
             return bean;
@@ -124,12 +131,23 @@ public final class TermConnections extends AbstractBeanFactoryAwareAdvisingPostP
             Object proxy = super.postProcessAfterInitialization(bean, name);
             if (proxy != null && proxy != bean) {
                 copyPublicFields(name, bean, proxy);
+                if (isHikariOfBoot(bean, name)) {
+                    poolsOfBoot.add(bean);
+                }
             }
             return proxy;
         } catch (AopConfigException e) {
             LOG.log(Level.DEBUG, () -> "The data source \"" + name + "\" can't have a proxy.", e);
             return bean;
         }
+    }
+
+    private boolean isHikariOfBoot(Object bean, String name) {
+        return KnownPool.of(bean.getClass()) == KnownPool.HIKARI
+                && beans != null
+                && beans.containsBeanDefinition(name)
+                && String.valueOf(beans.getBeanDefinition(name).getFactoryBeanName())
+                        .matches("org\\.springframework\\.boot\\..*\\.DataSourceConfiguration.Hikari");
     }
 
     /** A proxy is a second object, whose fields are empty. It passes on calls, but can't pass on the use of a field. */
@@ -202,6 +220,12 @@ public final class TermConnections extends AbstractBeanFactoryAwareAdvisingPostP
         private static final Set<String> NAMES =
                 Set.of(TermDataSource.class.getName(), "dev.highlander.postgres.TermDataSource");
 
+        private final Set<Object> poolsOfBoot;
+
+        Tie(Set<Object> poolsOfBoot) {
+            this.poolsOfBoot = poolsOfBoot;
+        }
+
         @Override
         public @Nullable Object invoke(MethodInvocation call) throws Throwable {
             if (evicts(call.getMethod())) {
@@ -236,12 +260,14 @@ public final class TermConnections extends AbstractBeanFactoryAwareAdvisingPostP
                     : true;
         }
 
-        private static Connection borrow(MethodInvocation call) throws SQLException {
+        private Connection borrow(MethodInvocation call) throws SQLException {
             // A proxy whose advice does all the work has no target.
             DataSource source =
                     (DataSource) Objects.requireNonNullElse(call.getThis(), ((ProxyMethodInvocation) call).getProxy());
             PoolDemand demand = PoolDemand.ofCurrentThread();
-            return new Lender(source, poolOf(call), false, false).lend(() -> {
+            KnownPool pool = poolOf(call);
+            boolean seesAllBorrows = pool == KnownPool.HIKARI && poolsOfBoot.contains(source);
+            return new Lender(source, pool, false, Mode.DEFAULT, seesAllBorrows).lend(() -> {
                 if (demand != null) {
                     demand.warnIfUsedUp(source);
                 }

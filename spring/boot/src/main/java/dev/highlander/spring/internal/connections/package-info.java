@@ -4,7 +4,7 @@
  *
  * <p>{@code TermConnections} makes each data source a {@code TermDataSource} for the threads of singletons. Other
  * threads get their connections unchanged. {@code HandlerCutOff} notes those of listeners and pollers, and aborts them
- * before a halt. {@code PoolWaitCheck} gives the warnings. With the fence, {@code TakeoverClearing} ends the
+ * before a halt. {@code PoolWaitCheck} gives the warnings. {@code TakeoverClearing} ends the
  * transactions of earlier terms.
  */
 @NullMarked

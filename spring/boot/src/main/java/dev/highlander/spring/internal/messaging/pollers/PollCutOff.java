@@ -71,8 +71,17 @@ final class PollCutOff {
                 ? HandlerCutOff.prepare(true, () -> {}, PollCutOff::leaveIfCommitIsRefused)
                 : HandlerCutOff.onlyWatch();
         if (present.isPossible()) {
+            present.askAboutRedelivery(PollCutOff::isCurrentItemRepeated);
             channelGuards.removeIf(PollCutOff::succeeds);
         }
+    }
+
+    private static boolean isCurrentItemRepeated() {
+        Poll poll = OF_THREAD.get();
+        return poll != null
+                && !poll.isFlowOver
+                && poll.endpoint instanceof SourcePollingChannelAdapter sender
+                && Redelivery.followsRollback(sender, poll.received);
     }
 
     private static boolean succeeds(Runnable guard) {

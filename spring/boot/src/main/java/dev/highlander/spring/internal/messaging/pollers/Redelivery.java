@@ -4,6 +4,7 @@ import dev.highlander.spring.internal.messaging.pollers.sources.Sources;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.springframework.integration.endpoint.SourcePollingChannelAdapter;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.messaging.Message;
@@ -20,12 +21,12 @@ final class Redelivery {
 
     private Redelivery() {}
 
-    /** Call this on the thread of the poll that has received {@code message}. */
-    static boolean followsRollback(SourcePollingChannelAdapter sender, Message<?> message) {
+    /** Call this on the thread of the poll. {@code message} is null while its source is still being asked. */
+    static boolean followsRollback(SourcePollingChannelAdapter sender, @Nullable Message<?> message) {
         return HAS_SPRING_JDBC
                 && Connections.areInTransaction()
                 && (SOURCES_OF_ROWS.contains(String.valueOf(sender.getComponentType()))
-                        || Sources.isLeftForNextHolder(sender, message));
+                        || (message != null && Sources.isLeftForNextHolder(sender, message)));
     }
 
     /** Loaded only if the application has Spring JDBC. */

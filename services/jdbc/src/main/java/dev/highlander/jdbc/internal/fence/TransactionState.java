@@ -1,4 +1,4 @@
-package dev.highlander.jdbc.internal.loan;
+package dev.highlander.jdbc.internal.fence;
 
 import java.lang.reflect.Method;
 import java.sql.Connection;
@@ -30,7 +30,7 @@ enum TransactionState {
         try {
             return valueOf(String.valueOf(GETTER.get(postgres.getClass()).invoke(postgres)));
         } catch (ReflectiveOperationException e) {
-            throw DetachedCall.unchecked(e.getCause() == null ? e : e.getCause());
+            throw new SQLException("The Postgres driver does not tell whether it is in a transaction.", e);
         }
     }
 

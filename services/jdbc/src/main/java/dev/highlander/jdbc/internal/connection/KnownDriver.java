@@ -1,4 +1,4 @@
-package dev.highlander.jdbc.internal.loan;
+package dev.highlander.jdbc.internal.connection;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The drivers that are tested with a frozen server. */
-enum KnownDriver {
+public enum KnownDriver {
     POSTGRES(
             "org.postgresql.",
             "jdbc.PgConnection",
@@ -63,20 +63,20 @@ enum KnownDriver {
     }
 
     /** Empty for a wrapper, and for a driver's special connections, such as those that choose among several hosts. */
-    static Optional<KnownDriver> of(Connection connection) {
+    public static Optional<KnownDriver> of(Connection connection) {
         return Stream.of(values()).filter(each -> each.isOwn(connection)).findAny();
     }
 
-    boolean isOwn(Connection connection) {
+    public boolean isOwn(Connection connection) {
         return connectionName.equals(connection.getClass().getName());
     }
 
-    static boolean anyContains(String className) {
+    public static boolean anyContains(String className) {
         return Stream.of(values()).anyMatch(each -> className.startsWith(each.packagePrefix));
     }
 
     /** Like {@link #unwrap}, for whichever driver it is. */
-    static @Nullable Connection unwrapAny(Connection handle) {
+    public static @Nullable Connection unwrapAny(Connection handle) {
         for (KnownDriver each : values()) {
             Connection real = each.unwrap(handle);
             if (real != null) {
@@ -87,8 +87,7 @@ enum KnownDriver {
     }
 
     /** Returns this driver's own connection, if {@code handle} leads to it. The question makes a lazy connection connect. */
-    @Nullable
-    Connection unwrap(Connection handle) {
+    public @Nullable Connection unwrap(Connection handle) {
         Optional<Class<?>> visible = connectionClass.get(handle.getClass());
         Class<?> type = (visible.isPresent() ? visible : connectionClass.get(KnownDriver.class)).orElse(null);
         if (type == null) {
@@ -105,7 +104,7 @@ enum KnownDriver {
     }
 
     /** Whether this method of a connection or a statement never reaches the server. The close of a connection is not meant. */
-    boolean isLocal(String method) {
+    public boolean isLocal(String method) {
         return LOCAL_IN_ALL.contains(method) || localMethods.contains(method);
     }
 }

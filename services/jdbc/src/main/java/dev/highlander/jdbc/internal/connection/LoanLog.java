@@ -1,9 +1,9 @@
-package dev.highlander.jdbc.internal.loan;
+package dev.highlander.jdbc.internal.connection;
 
 /** The log of what happens to the connections of the application. */
-final class LoanLog {
+public final class LoanLog {
     /** This logger keeps the name of earlier releases, because users have configured that name. */
-    static final System.Logger LOG = System.getLogger("dev.highlander.postgres");
+    public static final System.Logger LOG = System.getLogger("dev.highlander.postgres");
 
     private LoanLog() {}
 }

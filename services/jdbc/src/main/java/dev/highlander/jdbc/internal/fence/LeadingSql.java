@@ -1,4 +1,4 @@
-package dev.highlander.jdbc.internal.loan;
+package dev.highlander.jdbc.internal.fence;
 
 import java.util.regex.Pattern;
 

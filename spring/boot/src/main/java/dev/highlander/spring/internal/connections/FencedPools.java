@@ -21,8 +21,8 @@ import org.springframework.jdbc.datasource.SmartDataSource;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
-/** Finds the application's pools for Postgres among its beans. */
-final class PostgresPools {
+/** Finds the application's pools for Postgres, MySQL and MariaDB among its beans. */
+final class FencedPools {
     private static final System.Logger LOG = System.getLogger("dev.highlander.spring");
 
     /**
@@ -32,19 +32,27 @@ final class PostgresPools {
     private static final List<List<String>> COUNTERS =
             List.of(List.of("getPoolSize"), List.of("getNumUserPools"), List.of("getNumIdle", "getNumActive"));
 
+    private static final Set<String> DATABASES = Set.of("postgresql", "mysql", "mariadb");
+
     private static final boolean HAS_SPRING_JDBC = ClassUtils.isPresent(
-            "org.springframework.jdbc.datasource.SmartDataSource", PostgresPools.class.getClassLoader());
+            "org.springframework.jdbc.datasource.SmartDataSource", FencedPools.class.getClassLoader());
 
-    private PostgresPools() {}
+    private FencedPools() {}
 
-    /** Returns each pool once, even if several beans wrap it. This may wait for a pool that is starting. */
-    static Set<DataSource> primaryAndStarted(ConfigurableListableBeanFactory beans) {
+    /**
+     * Returns each pool that has started once, even if several beans wrap it. This may wait for a pool that is starting.
+     *
+     * @param includesPrimary whether to return the primary pool even if it has not started
+     */
+    static Set<DataSource> started(ConfigurableListableBeanFactory beans, boolean includesPrimary) {
         Set<DataSource> pools = Collections.newSetFromMap(new IdentityHashMap<>());
-        poolOf(() -> beans.getBeanProvider(DataSource.class).getIfUnique()).ifPresent(pools::add);
+        if (includesPrimary) {
+            poolOf(() -> beans.getBeanProvider(DataSource.class).getIfUnique()).ifPresent(pools::add);
+        }
         for (String name : beans.getBeanNamesForType(DataSource.class, false, false)) {
             if (beans.containsSingleton(name)) {
                 poolOf(() -> beans.getBean(name, DataSource.class))
-                        .filter(PostgresPools::hasStarted)
+                        .filter(FencedPools::hasStarted)
                         .ifPresent(pools::add);
             }
         }
@@ -55,7 +63,7 @@ final class PostgresPools {
         try {
             return Optional.ofNullable(bean.get())
                     .flatMap(PoolSettings::of)
-                    .filter(settings -> JdbcUrls.kind(settings.url()).equals("postgresql"))
+                    .filter(settings -> DATABASES.contains(JdbcUrls.kind(settings.url())))
                     .filter(settings -> !sharesConnection(settings))
                     .map(settings -> withoutProxies(poolIn(settings)))
                     .filter(pool -> !overridesBorrow(pool));

@@ -1,0 +1,160 @@
+package dev.highlander.listeners;
+
+import static dev.highlander.listeners.ListenerContract.soon;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.zaxxer.hikari.HikariDataSource;
+import dev.highlander.Highlander;
+import dev.highlander.Term;
+import dev.highlander.drills.fault.SilentProxy;
+import dev.highlander.spring.ClusterSingleton;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.integration.dsl.IntegrationFlow;
+import org.springframework.integration.dsl.Pollers;
+import org.springframework.integration.jdbc.inbound.JdbcPollingChannelAdapter;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+
+/** The fence of an application that has no setting for it, on the pool that Boot has made. */
+@Tag("thorough")
+class FenceInBootTest extends FenceFixture {
+    @EnableAutoConfiguration
+    static class Application {}
+
+    @Test
+    void a_new_term_frees_the_rows_of_a_started_pool() throws Exception {
+        Connection left = old.begin(tied(url), BILL);
+        ConfigurableApplicationContext application = start(url, List.of());
+        application.getBean(DataSource.class).getConnection().close();
+
+        termOf(application);
+
+        soon().until(() -> !left.isValid(60));
+    }
+
+    @Test
+    void healthy_work_needs_no_further_round_trip() throws Exception {
+        SilentProxy wire = wire();
+        ConfigurableApplicationContext application = start(through(wire), List.of());
+        DataSource bean = application.getBean(DataSource.class);
+
+        assertThat(extraRoundTrips(wire, bean, bean, termOf(application))).containsOnly(0L);
+    }
+
+    @Test
+    void a_successor_spares_a_marked_session_in_the_pool_and_the_request_that_takes_it() throws Exception {
+        ConfigurableApplicationContext application = start(url, List.of());
+        DataSource bean = application.getBean(DataSource.class);
+        String session = inTerm(
+                termOf(application),
+                () -> new JdbcTemplate(bean).queryForObject(BILL + " returning pg_backend_pid()", String.class));
+
+        successor().begin(tied(url), BILL).commit();
+        Connection request = transaction(bean, "select 1");
+        successor().begin(tied(url), BILL).commit();
+
+        assertThat(ask(request, "select pg_backend_pid()")).isEqualTo(session);
+    }
+
+    @Test
+    void a_successor_ends_a_transaction_that_has_only_the_marks_of_its_session() throws Exception {
+        ConfigurableApplicationContext application = start(url, List.of());
+        Connection left = inTerm(termOf(application), () -> transaction(application.getBean(DataSource.class), BILL));
+
+        successor().begin(tied(url), BILL).commit();
+
+        assertThat(left.isValid(60)).isFalse();
+    }
+
+    @Test
+    void false_switches_the_marks_off() throws Exception {
+        ConfigurableApplicationContext application = start(url, List.of(), "highlander.fence-transactions=false");
+
+        Connection own = inTerm(termOf(application), () -> transaction(application.getBean(DataSource.class)));
+
+        assertThat(ask(own, "select count(*) from pg_locks where locktype = 'advisory' and pid = pg_backend_pid()"))
+                .isEqualTo("0");
+    }
+
+    /** A supplier may have taken its item from a mailbox, and a poll without a transaction may have marked its row for good. */
+    @ParameterizedTest
+    @CsvSource({"rows, true, true", "rows, false, false", "supplier, true, false"})
+    void a_poll_is_fenced_only_if_its_source_offers_the_item_again(
+            String source, boolean isTransactional, boolean isFenced) throws Exception {
+        Polls polls = start(url, List.of(Polls.class), "source=" + source, "transactional=" + isTransactional)
+                .getBean(Polls.class);
+        awaitWait("PgSleep");
+
+        successor().begin(tied(url), "select 1").commit();
+        cancelSleep();
+
+        assertThat(polls.failure.get(2, TimeUnit.MINUTES)).contains(isFenced ? "57P01" : "57014");
+    }
+
+    static class Polls {
+        final CompletableFuture<String> failure = new CompletableFuture<>();
+
+        @Bean
+        @ClusterSingleton("billing")
+        IntegrationFlow billing(
+                DataSource pool,
+                @Value("${source}") String source,
+                @Value("${transactional}") boolean isTransactional) {
+            var poller = Pollers.fixedDelay(Duration.ofHours(1));
+            if (isTransactional) {
+                poller.transactional(new DataSourceTransactionManager(pool));
+            }
+            var flow = source.equals("rows")
+                    ? IntegrationFlow.from(
+                            new JdbcPollingChannelAdapter(pool, "select 1"), adapter -> adapter.poller(poller))
+                    : IntegrationFlow.fromSupplier(() -> "order", adapter -> adapter.poller(poller));
+            return flow.handle(order -> new JdbcTemplate(pool).execute((Connection connection) -> {
+                        try {
+                            return connection.createStatement().execute(BILL + " where pg_sleep(600) is not null");
+                        } catch (SQLException e) {
+                            return failure.complete(e.getSQLState());
+                        }
+                    }))
+                    .get();
+        }
+    }
+
+    private ConfigurableApplicationContext start(String at, List<Class<?>> beans, String... properties) {
+        ConfigurableApplicationContext started = withLocks(Application.class)
+                .sources(beans.toArray(Class<?>[]::new))
+                .properties("spring.datasource.url=" + at, "spring.datasource.hikari.maximum-pool-size=1")
+                .properties("highlander.when-stuck=" + (beans.isEmpty() ? "report" : "halt"))
+                .properties(properties)
+                .run();
+        opened.push(started);
+        assertThat(started.getBean(DataSource.class)).isInstanceOf(HikariDataSource.class);
+        return started;
+    }
+
+    /** Returns when the term's pass is over, because that would take the marks off the only connection. */
+    private Term termOf(ConfigurableApplicationContext application) {
+        CompletableFuture<Term> begun = new CompletableFuture<>();
+        opened.push(application.getBean(Highlander.class).run("billing", term -> {
+            begun.complete(term);
+            new CountDownLatch(1).await();
+        }));
+        Term term = begun.orTimeout(2, TimeUnit.MINUTES).join();
+        awaitAllPasses();
+        return term;
+    }
+}

@@ -1,0 +1,267 @@
+package dev.highlander.listeners;
+
+import static dev.highlander.listeners.ListenerContract.soon;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.zaxxer.hikari.HikariDataSource;
+import dev.highlander.Highlander;
+import dev.highlander.Term;
+import dev.highlander.WhenStuck;
+import dev.highlander.drills.fault.SilentProxy;
+import dev.highlander.embedded.MySqlServer;
+import dev.highlander.embedded.MySqlServer.Make;
+import dev.highlander.internal.singleton.TermFence;
+import dev.highlander.jdbc.JdbcLocks;
+import dev.highlander.jdbc.datasource.TermDataSource;
+import dev.highlander.jdbc.internal.connection.DriverSocket;
+import dev.highlander.jdbc.internal.connection.KnownDriver;
+import dev.highlander.lock.Loss;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.Driver;
+import java.sql.SQLException;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+
+/** The default fence on MySQL and MariaDB, and the resets of all drivers, which need these servers too. */
+@Tag("thorough")
+class FenceOnMySqlTest extends FenceFixture {
+    private static final Map<Make, MySqlServer> SERVERS = new EnumMap<>(Make.class);
+    private static int databases;
+
+    @AfterAll
+    static void stopServers() {
+        SERVERS.values().forEach(MySqlServer::close);
+        SERVERS.clear();
+    }
+
+    private static String newDatabase(Make make) {
+        assumeTrue(make.isInstalled(), make.missing());
+        String first = SERVERS.computeIfAbsent(make, MySqlServer::start).url();
+        String name = "shop" + ++databases;
+        direct(first).execute("create database " + name);
+        direct(first).execute("create table " + name + ".orders as select 0 as bills");
+        return first.replace("/app?", "/" + name + "?");
+    }
+
+    private static JdbcTemplate direct(String at) {
+        return new JdbcTemplate(new DriverManagerDataSource(at));
+    }
+
+    private static int billsIn(String at) {
+        return direct(at).queryForObject("select bills from orders", Integer.class);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void an_earlier_transaction_neither_blocks_the_successor_nor_commits(Make make) throws Exception {
+        String at = newDatabase(make);
+        Connection left = old.begin(tied(at), BILL);
+
+        next.begin(tied(at), BILL).commit();
+
+        assertThatThrownBy(left::commit).isInstanceOf(SQLException.class);
+        assertThat(billsIn(at)).isOne();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void a_long_write_in_autocommit_mode_is_ended(Make make) throws Exception {
+        String at = newDatabase(make);
+        DataSource pool = tied(at);
+        Future<Integer> write =
+                inBackground(() -> old.asLoop(() -> new JdbcTemplate(pool).update(BILL + " + sleep(600)")));
+        String sleeping = "select count(*) from information_schema.processlist where state = 'User sleep'";
+        soon().until(() -> direct(at).queryForObject(sleeping, Integer.class) == 1);
+
+        next.begin(tied(at), BILL).commit();
+
+        assertThatThrownBy(() -> write.get(2, TimeUnit.MINUTES)).hasMessageContaining("orders");
+        assertThat(billsIn(at)).isOne();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void innocent_sessions_go_on(Make make) throws Exception {
+        String at = newDatabase(make);
+        HikariDataSource shared = pool(at);
+        shared.setMaximumPoolSize(1);
+        old.asLoop(() -> new JdbcTemplate(TermDataSource.of(shared)).update(BILL));
+        List<Connection> innocent = List.of(
+                transaction(shared, "select 1"),
+                old.begin(tied(newDatabase(make)), "select 1"),
+                new Holder("shop", "billing", "staging").begin(tied(at), "select 1"),
+                next.begin(tied(at), "select 1"));
+
+        next.begin(tied(at), BILL).commit();
+
+        assertThat(innocent).allSatisfy(each -> assertThat(each.isValid(60)).isTrue());
+    }
+
+    @Test
+    void a_connection_leaves_its_pool_if_a_successor_may_have_listed_it() throws Exception {
+        String at = newDatabase(Make.MARIADB);
+        SilentProxy wire = wire(SERVERS.get(Make.MARIADB).port());
+        HikariDataSource pool = pool(at.replace(":" + wire.target(), ":" + wire.port()));
+        pool.setMaximumPoolSize(1);
+
+        String listed = old.asHandler(() -> {
+            try (Connection connection = transaction(TermDataSource.of(pool))) {
+                String session = ask(connection, "select connection_id()");
+                connection.setAutoCommit(true);
+                wire.beforeEachReply(old::endTrust);
+                return session;
+            }
+        });
+
+        assertThat(ask(transaction(pool), "select connection_id()")).isNotEqualTo(listed);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void another_login_needs_to_see_and_to_end_the_session(Make make) throws Exception {
+        String at = newDatabase(make);
+        direct(at).execute("create user clerk");
+        direct(at).execute("grant select on *.* to clerk");
+        String asClerk = at.replace("user=root", "user=clerk");
+        Connection left = old.begin(tied(at), "select 1");
+        String session = "session " + ask(left, "select connection_id()") + ",";
+
+        next.begin(tied(asClerk), "select 1").commit();
+        assertThat(linesWith(session, "")).isZero();
+        direct(at).execute("grant process on *.* to clerk");
+        next.begin(tied(asClerk), "select 1").commit();
+        assertThat(linesWith(session, "permission")).isOne();
+        String privilege = make == Make.MYSQL ? "connection_admin, system_user" : "connection admin";
+        direct(at).execute("grant " + privilege + " on *.* to clerk");
+        next.begin(tied(asClerk), "select 1").commit();
+
+        assertThat(left.isValid(60)).isFalse();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void tables_have_an_identity(Make make) throws Exception {
+        JdbcLocks locks =
+                JdbcLocks.builder().url(newDatabase(make)).notReplicated().connect();
+        opened.push(locks);
+        CompletableFuture<Term> begun = new CompletableFuture<>();
+        opened.push(Highlander.with(locks).whenStuck(WhenStuck.REPORT).run("billing", begun::complete));
+
+        TermFence fence = TermFence.of(begun.get(2, TimeUnit.MINUTES)).orElseThrow();
+
+        assertThat(fence.marks(false).ofWork()).isPresent();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"POSTGRES, true", "POSTGRES, false", "MYSQL, true", "MYSQL, false", "MARIADB, true", "MARIADB, false"})
+    void an_aborted_write_is_reset_and_its_session_is_ended_in_the_background(KnownDriver kind, boolean commits)
+            throws Exception {
+        String at = urlFor(kind);
+        DeafRelay relay = relayTo(at);
+        DataSource pool = tied(relay.url());
+        Connection connection = old.begin(pool, "select 1");
+        connection.setAutoCommit(!commits);
+        connection.createStatement().execute(BILL);
+
+        relay.dropNextRequest();
+        Future<Boolean> call = inBackground(() -> {
+            if (commits) {
+                connection.commit();
+            }
+            return connection.createStatement().execute(BILL);
+        });
+        relay.awaitDroppedRequest();
+        old.locks.lose(old.term.key(), Loss.CONFLICT);
+
+        assertThatThrownBy(() -> call.get(2, TimeUnit.MINUTES)).hasCauseInstanceOf(SQLException.class);
+        relay.awaitEndByServer();
+        assertThat(relay.awaitClose()).isEqualTo(DeafRelay.Close.RESET);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"statement", "unknown source", "unfenced"})
+    void other_aborts_close_the_socket_as_usual(String kind) throws Exception {
+        DeafRelay relay = relayTo(url);
+        DataSource source = switch (kind) {
+            case "statement" -> tied(relay.url());
+            case "unfenced" -> TermDataSource.unfenced(pool(relay.url()));
+            default -> TermDataSource.of(new DriverManagerDataSource(relay.url()));
+        };
+        Connection connection = old.begin(source, BILL);
+
+        relay.dropNextRequest();
+        Future<Boolean> call = inBackground(() -> {
+            if (!kind.equals("statement")) {
+                connection.commit();
+            }
+            return connection.createStatement().execute(BILL);
+        });
+        relay.awaitDroppedRequest();
+        old.locks.lose(old.term.key(), Loss.CONFLICT);
+
+        assertThat(relay.awaitClose()).isEqualTo(DeafRelay.Close.ORDINARY);
+        assertThatThrownBy(() -> call.get(2, TimeUnit.MINUTES)).hasCauseInstanceOf(SQLException.class);
+    }
+
+    /** The build copies these jars. The other tests use the newest versions. */
+    @ParameterizedTest
+    @CsvSource({
+        "POSTGRES, postgresql, org.postgresql.Driver",
+        "MYSQL, mysql-connector-j, com.mysql.cj.jdbc.NonRegisteringDriver",
+        "MARIADB, mariadb-java-client, org.mariadb.jdbc.Driver"
+    })
+    void the_oldest_drivers_show_their_sockets(KnownDriver kind, String jar, String type) throws Exception {
+        DeafRelay relay = relayTo(urlFor(kind));
+        URL[] jars = {Path.of("target/oldest-drivers", jar + ".jar").toUri().toURL()};
+        Driver driver = new URLClassLoader(jars, ClassLoader.getPlatformClassLoader())
+                .loadClass(type)
+                .asSubclass(Driver.class)
+                .getConstructor()
+                .newInstance();
+        Connection connection = driver.connect(relay.url(), new Properties());
+        DriverSocket socket = Objects.requireNonNull(DriverSocket.of(kind, connection));
+
+        socket.arm();
+        relay.dropNextRequest();
+        Future<Boolean> call = inBackground(() -> connection.createStatement().execute(BILL));
+        relay.awaitDroppedRequest();
+        if (kind == KnownDriver.MARIADB) {
+            socket.close();
+        } else {
+            connection.abort(Runnable::run);
+        }
+
+        assertThat(relay.awaitClose()).isEqualTo(DeafRelay.Close.RESET);
+        assertThatThrownBy(() -> call.get(2, TimeUnit.MINUTES)).hasCauseInstanceOf(SQLException.class);
+    }
+
+    private String urlFor(KnownDriver kind) {
+        return kind == KnownDriver.POSTGRES ? url : newDatabase(Make.valueOf(kind.name()));
+    }
+
+    private DeafRelay relayTo(String at) throws Exception {
+        DeafRelay relay = new DeafRelay(at);
+        opened.push(relay);
+        return relay;
+    }
+}

@@ -1,0 +1,418 @@
+package dev.highlander.jdbc.internal.fence;
+
+import dev.highlander.Term;
+import dev.highlander.internal.singleton.TermFence;
+import dev.highlander.internal.singleton.TermFence.Marks;
+import dev.highlander.jdbc.internal.connection.Abort;
+import dev.highlander.jdbc.internal.connection.DriverSocket;
+import dev.highlander.jdbc.internal.connection.KnownDriver;
+import dev.highlander.lock.Subscription;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.regex.Pattern;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Marks the work on one borrowed connection with its key and its term, and <em>then</em> checks that no successor can have started. So the
+ * successor's {@link Clearing} finds whatever can still commit. {@code proof/spec/fence.md} has the rules.
+ *
+ * <p>Its statements go to the driver's own connection, so that no wrapper routes, rewrites or traces them.
+ */
+public final class Fence {
+    private static final Subscription NO_RESET = () -> {};
+    private static final Pattern QUERY =
+            Pattern.compile("(?is)(?:[\\s(]++|--[^\\n]*+|/\\*.*?\\*/)*+(?:select|show)\\b");
+
+    public interface Check {
+        /** Throws if a successor may have started, or if the connection is cut. */
+        void ensureNoSuccessor() throws SQLException;
+    }
+
+    public enum Call {
+        STATEMENT,
+        /** In autocommit mode too, a batch can hold rows while it is being sent. */
+        BATCH,
+        COMMIT,
+        ROLLBACK,
+        OTHER
+    }
+
+    /**
+     * Where a connection comes from.
+     *
+     * @param source null if a framework has taken the connection itself
+     * @param pooled the driver's connection, if a known pool lends it, and the handle always leads to the same one
+     * @param lendsToAnyThread whether a thread in the background may borrow from the source
+     * @param seesAllBorrows whether each later borrower passes {@link #removeMarks}
+     */
+    public record Origin(
+            Connection handle,
+            @Nullable DataSource source,
+            @Nullable Connection pooled,
+            boolean lendsToAnyThread,
+            boolean seesAllBorrows) {}
+
+    private record Session(Connection driver, SessionMarks marks) {}
+
+    private final TermFence term;
+    private final Marks marks;
+    private final Origin origin;
+    private final Clearing clearing;
+    private final Check check;
+
+    /** Only this session may get marks that outlast a transaction, because only of this one is it known when other work gets it. */
+    private final @Nullable Session pooled;
+
+    /** Whether the marks stay on the session after the loan. MySQL can't tell whether a marked session is idle in its pool. */
+    private final boolean keepsMarks;
+
+    /** Several threads may share the connection. */
+    private final ReentrantLock lock = new ReentrantLock();
+
+    private volatile @Nullable Session latest;
+
+    /** The session whose present transaction is fenced. */
+    private volatile @Nullable Session transaction;
+
+    private volatile boolean transactionHasMarks;
+    private volatile boolean isActive;
+    private volatile boolean hasConnected;
+    private volatile boolean isRemovingMarks;
+    private volatile boolean isFinished;
+
+    public Fence(TermFence fence, boolean isStrict, Origin origin, Term term, Check check) {
+        this.term = fence;
+        this.marks = fence.marks(isStrict);
+        this.origin = origin;
+        this.check = check;
+        this.clearing = new Clearing(fence, marks, term, check);
+        this.pooled = sessionOf(origin.pooled);
+        this.keepsMarks = origin.seesAllBorrows && pooled != null && pooled.marks instanceof PostgresMarks;
+        this.hasConnected = pooled != null;
+    }
+
+    private static @Nullable Session sessionOf(@Nullable Connection driver) {
+        SessionMarks marks = driver == null ? null : SessionMarks.of(driver);
+        return driver == null || marks == null ? null : new Session(driver, marks);
+    }
+
+    /** Whether {@code connection}, which must not be a lazy one, leads to a driver for Postgres, MySQL or MariaDB. */
+    public static boolean supports(Connection connection) {
+        return sessionOf(KnownDriver.unwrapAny(connection)) != null;
+    }
+
+    /** Whether a pool's {@code handle} still has the marks of an earlier borrower. This sends nothing. */
+    public static boolean hasMarks(Connection handle) {
+        SessionMarks session = SessionMarks.ifKnown(Abort.driverOf(handle));
+        return session != null && session.isMarked();
+    }
+
+    /** Call this for each borrower that no fence covers, because a successor would otherwise end that borrower's transaction. */
+    public static void removeMarks(Connection handle) {
+        Connection driver = Abort.driverOf(handle);
+        SessionMarks session = SessionMarks.ifKnown(driver);
+        if (session != null) {
+            session.unmark(driver); // after a failure, the borrower's first call fails, as it would have anyway
+        }
+    }
+
+    /** Until this call, the fence neither marks the work nor makes it fail. */
+    public void activate() {
+        isActive = true;
+    }
+
+    public boolean isActive() {
+        return isActive;
+    }
+
+    public boolean needsStart() throws SQLException {
+        if (pooled == null) {
+            return false;
+        }
+        return (pooled.marks.isMarked() && !pooled.marks.has(marks))
+                || (isActive
+                        && isIdle(pooled)
+                        && (clearing.isNeeded(pooled.marks) || (keepsMarks && lacksSessionMarks(pooled))));
+    }
+
+    /** Runs at the borrow, because the application may use the driver's own API, such as {@code COPY}, before any statement. */
+    public void start() throws SQLException {
+        if (pooled == null) {
+            return;
+        }
+        if (isActive && isIdle(pooled)) {
+            clear(pooled);
+            if (keepsMarks && lacksSessionMarks(pooled)) {
+                pooled.marks.mark(pooled.driver, marks);
+            }
+        }
+        if (!pooled.marks.has(marks)) {
+            pooled.marks.unmark(pooled.driver);
+        }
+    }
+
+    /**
+     * Runs before each call that may reach the server. Close the result when that call has ended.
+     *
+     * @param sql the text of a statement, or else empty
+     */
+    public Subscription before(Call call, String sql, boolean wasUnwrapped) throws SQLException {
+        if (call == Call.OTHER) {
+            return NO_RESET;
+        }
+        lock.lock();
+        try {
+            if (!isActive) {
+                if (pooled != null && call != Call.COMMIT && call != Call.ROLLBACK) {
+                    pooled.marks.unmark(pooled.driver);
+                }
+                return NO_RESET;
+            }
+            if (call == Call.STATEMENT || call == Call.BATCH) {
+                return beforeStatement(sql, call == Call.BATCH);
+            }
+            Subscription reset = call == Call.COMMIT && (hasConnected || wasUnwrapped) ? beforeCommit() : NO_RESET;
+            transaction = null;
+            return reset;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private Subscription beforeStatement(String sql, boolean isBatch) throws SQLException {
+        hasConnected = true;
+        Session session = session();
+        if (session == null || !prepare(session, sql)) {
+            return NO_RESET;
+        }
+        check.ensureNoSuccessor();
+        if (!session.driver.getAutoCommit()) {
+            return NO_RESET;
+        }
+        // A single statement of this kind ends by itself, so it leaves nothing that would have to be found.
+        boolean endsByItself = !isBatch && session.marks instanceof PostgresMarks && isIdle(session);
+        return endsByItself || (session.marks.isOwn && canEndLater(session)) ? arm(session) : NO_RESET;
+    }
+
+    /** A transaction is still unmarked if it has written only by {@code COPY}, for example. */
+    private Subscription beforeCommit() throws SQLException {
+        Session session = session();
+        if (session == null) {
+            return NO_RESET;
+        }
+        if (!session.driver.getAutoCommit() && session.marks.stateOf(session.driver) == TransactionState.OPEN) {
+            prepare(session, "");
+        }
+        if (!session.equals(transaction)) {
+            return NO_RESET;
+        }
+        check.ensureNoSuccessor();
+        return canEndLater(session) ? arm(session) : NO_RESET;
+    }
+
+    /** Clears and marks as far as {@code sql} needs that, and returns whether the fence covers the session. */
+    private boolean prepare(Session session, String sql) throws SQLException {
+        latest = session;
+        TransactionState state = session.marks.stateOf(session.driver);
+        if (state == TransactionState.IDLE) {
+            transaction = null;
+        } else if (state == TransactionState.FAILED) {
+            return false;
+        } else if (session.equals(transaction)) {
+            return true;
+        }
+        boolean mustLead = session.marks instanceof PostgresMarks && LeadingSql.mustPrecedeQueries(sql);
+        boolean mayQuery = state == TransactionState.IDLE || !mustLead;
+        if (mayQuery) {
+            clear(session);
+        }
+        if (!session.marks.isFenced(marks.isStrict())) {
+            return false;
+        }
+        boolean isAutoCommit = session.driver.getAutoCommit();
+        if (mayQuery && lacksSessionMarks(session) && needsSessionMarks(session, isAutoCommit, sql)) {
+            check.ensureNoSuccessor(); // not for safety: a woken process has no time to wait for the server
+            session.marks.mark(session.driver, marks);
+        }
+        if (!isAutoCommit && !mustLead) {
+            if (session.marks instanceof PostgresMarks postgres) {
+                check.ensureNoSuccessor();
+                transactionHasMarks =
+                        postgres.markTransaction(session.driver, marks, session.equals(pooled) && postgres.has(marks));
+            }
+            transaction = session;
+        }
+        return true;
+    }
+
+    private void clear(Session session) throws SQLException {
+        latest = session;
+        if (clearing.isNeeded(session.marks)) {
+            clearing.run(session.driver, session.marks);
+        }
+        if (marks.isStrict() && !session.marks.isFenced(true)) {
+            Unfenced.report(
+                    origin.source,
+                    "its server has neither the advisory locks of Postgres nor the named locks of MySQL");
+        }
+    }
+
+    private boolean lacksSessionMarks(Session session) {
+        return session.equals(pooled)
+                && marks.ofWork().isPresent()
+                && session.marks.isOwn
+                && session.marks.isFenced(marks.isStrict())
+                && !session.marks.has(marks);
+    }
+
+    /** Marks that have to be removed cost two round trips, so a read gets none, and a transaction on Postgres gets its own. */
+    private boolean needsSessionMarks(Session session, boolean isAutoCommit, String sql) {
+        if (keepsMarks) {
+            return true;
+        }
+        return isAutoCommit ? !QUERY.matcher(sql).lookingAt() : !(session.marks instanceof PostgresMarks);
+    }
+
+    /** A reset is lost in a network cut, whereas an ordinary close is sent again. So it would leave rows locked unless this node follows up. */
+    private boolean canEndLater(Session session) {
+        return origin.lendsToAnyThread && session.marks.mayEndOwn;
+    }
+
+    private static Subscription arm(Session session) {
+        DriverSocket socket = session.marks.socket;
+        if (socket == null) {
+            return NO_RESET;
+        }
+        socket.arm();
+        return socket::disarm;
+    }
+
+    private static boolean isIdle(Session session) throws SQLException {
+        return session.marks.stateOf(session.driver) == TransactionState.IDLE;
+    }
+
+    /** Whether {@link #finish} will wait for the server. */
+    public boolean hasMarksToRemove() {
+        return !isFinished && !keepsMarks && pooled != null && pooled.marks.isMarked();
+    }
+
+    /**
+     * Makes the connection safe for other work. Only the first call does anything, because it may have another borrower afterwards.
+     *
+     * @param returnsToPool false if the application goes on using the connection outside its term
+     */
+    public void finish(boolean returnsToPool) {
+        if (isFinished) {
+            return;
+        }
+        boolean removesMarks = hasMarksToRemove() || !returnsToPool;
+        isFinished = true;
+        handTransactionOn();
+        if (pooled != null && removesMarks && pooled.marks.isMarked()) {
+            isRemovingMarks = true;
+            boolean isOpen = pooled.marks.unmark(pooled.driver);
+            isRemovingMarks = false;
+            // A successor may have listed the session before the marks were gone, and would then end the next
+            // borrower's work.
+            if (isOpen && returnsToPool && !term.excludesSuccessor()) {
+                Abort.closeQuietly(pooled.driver);
+            }
+        }
+        if (abandonIfClosed() && returnsToPool && pooled != null) {
+            Abort.showToPool(origin.handle);
+        }
+    }
+
+    /** Some pools let the next borrower continue an open transaction. The strict fence assumes that JTA commits it instead. */
+    private void handTransactionOn() {
+        Session open = transaction;
+        if (open != null && transactionHasMarks && !marks.isStrict() && open.marks instanceof PostgresMarks postgres) {
+            try {
+                if (postgres.stateOf(open.driver) == TransactionState.OPEN) {
+                    postgres.handTransactionOn(open.driver);
+                }
+            } catch (SQLException e) {
+                Abort.closeQuietly(open.driver);
+            }
+        }
+    }
+
+    /** If the driver has closed its connection, the server may not have heard of it, so this node ends the session. Returns whether it has. */
+    public boolean abandonIfClosed() {
+        Session session = latest;
+        if (session == null || !Abort.hasClosed(session.driver)) {
+            return false;
+        }
+        if (session.marks.isFenced(marks.isStrict()) && !session.marks.isAbandoned.getAndSet(true)) {
+            AbandonedSessions.add(term.key(), session.marks.link);
+            DriverSocket socket = session.marks.socket;
+            if (socket != null && socket.wasReset() && origin.source != null && canEndLater(session)) {
+                AbandonedSessions.endSoon(origin.source, term, session.marks.link);
+            }
+        }
+        return true;
+    }
+
+    /**
+     * Aborts a connection of MariaDB's driver, whose own abort first waits for the server. Returns false if that is not possible.
+     *
+     * @param isClosing if so, the connection may already have another borrower, unless it still has its marks
+     */
+    public boolean abortBySocket(boolean isClosing) {
+        Session session = pooled;
+        DriverSocket socket = session == null ? null : session.marks.socket;
+        if (session == null
+                || socket == null
+                || !isActive
+                || (isClosing && !isRemovingMarks)
+                || !KnownDriver.MARIADB.isOwn(session.driver)
+                || !session.marks.isFenced(marks.isStrict())) {
+            return false;
+        }
+        latest = session;
+        socket.close();
+        Abort.closeQuietly(session.driver);
+        return true;
+    }
+
+    /** Whether a successor may have ended this session, or may do so at any moment. */
+    public boolean isOvertaken() {
+        return (transaction != null || hasMarksToRemove()) && !term.excludesSuccessor();
+    }
+
+    /** Whether {@code failure} may be a refusal, or the successor's end of this session. It then says nothing about the work's item. */
+    public boolean mayHaveCaused(SQLException failure) {
+        return latest != null && (!term.excludesSuccessor() || failure instanceof Clearing.Stopped);
+    }
+
+    /** Null if there is nothing to fence, or if a connection behind this one does that. */
+    private @Nullable Session session() throws SQLException {
+        if (pooled != null) {
+            return pooled;
+        }
+        if (isFencedBehind()) {
+            return null;
+        }
+        Session session = sessionOf(KnownDriver.unwrapAny(origin.handle));
+        if (marks.isStrict() && !origin.handle.isClosed()) {
+            if (session == null) {
+                Unfenced.report(
+                        origin.source,
+                        "its connections do not unwrap to those of a driver for Postgres, MySQL or MariaDB");
+            } else if (session.marks instanceof MySqlMarks) {
+                Unfenced.report(origin.source, "its pool is unknown or hidden by a wrapper");
+            }
+        }
+        return session;
+    }
+
+    private boolean isFencedBehind() {
+        try {
+            return origin.handle.isWrapperFor(Fence.class);
+        } catch (SQLException | RuntimeException | AbstractMethodError e) {
+            return false;
+        }
+    }
+}
