@@ -145,7 +145,6 @@
       <artifactId>spring-test</artifactId>
       <scope>provided</scope>
     </dependency>
-    <!-- An annotation of Boot's own classes has it, and javac warns where it can't read that. -->
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-annotations</artifactId>
@@ -290,7 +289,6 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <configuration>
           <ignoredUnusedDeclaredDependencies>
-            <dependency>com.fasterxml.jackson.core:jackson-annotations</dependency>
             <dependency>org.springframework.integration:spring-integration-mail</dependency>
             <dependency>org.eclipse.angus:angus-mail</dependency>
           </ignoredUnusedDeclaredDependencies>

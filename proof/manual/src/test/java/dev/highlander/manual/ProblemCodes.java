@@ -17,7 +17,7 @@ final class ProblemCodes {
     private static final Pattern TABLE_ON_DEMAND = Pattern.compile("new TableFinder\\([^;]*?SideTables\\.(\\w+)");
     private static final Set<String> NOT_CODES =
             Set.of(("TIME INFO WARN ERROR GET POST PATCH DELETE ADDED MODIFIED DELETED"
-                            + " TABLE TABLE_NAME TABLE_SCHEM REPLICA_OR_SOURCE SSL OOM")
+                            + " TABLE TABLE_NAME TABLE_SCHEM REPLICA_OR_SOURCE SSL OOM NEVER NOT_SUPPORTED SUPPORTS")
                     .split(" "));
 
     private ProblemCodes() {}

@@ -90,10 +90,11 @@ class ThinClassPathTest {
                         "dev.highlander.lock.Locks",
                         "dev.highlander.spring.HighlanderSchedulingAutoConfiguration",
                         "dev.highlander.spring.internal.scheduled.ScheduledProcessorInstaller",
-                        "dev.highlander.spring.internal.messaging.Receivers", // keeps listeners off, with the next 13
+                        "dev.highlander.spring.internal.messaging.Receivers", // keeps listeners off, with the next 14
                         "dev.highlander.spring.internal.messaging.receiver.Receiver",
                         "dev.highlander.spring.internal.messaging.listeners.ListenerContainer",
                         "dev.highlander.spring.internal.messaging.listeners.ListenerLibrary",
+                        "dev.highlander.spring.internal.messaging.listeners.ListenerSwitch",
                         "dev.highlander.spring.internal.messaging.listeners.Listeners",
                         "dev.highlander.spring.internal.messaging.listeners.Listeners$Owner",
                         "dev.highlander.spring.internal.messaging.listeners.Listeners$Listener",

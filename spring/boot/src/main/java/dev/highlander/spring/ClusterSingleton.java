@@ -48,7 +48,8 @@ import org.springframework.aot.hint.annotation.Reflective;
  *       {@link dev.highlander.supervisor.ChildSpec} runs under this key instead of its id, with its own settings.
  * </ul>
  *
- * <p><b>A direct call of the method is not guarded.</b> A call from a test or a controller runs at once, on the calling instance.
+ * <p><b>A direct call of the method is not guarded.</b> A call from a test runs at once, on the calling instance. The application does
+ * not start if another bean calls a job, or if other code calls a loop. Trigger a job with {@link dev.highlander.Request#runNow(String)}.
  *
  * <p>A job or loop has no parameters, or a {@link dev.highlander.Term}, which stands for this instance's time as the holder of the key. A
  * {@code @Scheduled} method may take a {@link dev.highlander.job.Run} instead.
@@ -97,7 +98,7 @@ public @interface ClusterSingleton {
      * <p>A loop is interrupted at once, and again after this time, which is five seconds by default. A run of a {@code @Scheduled} method
      * is first interrupted after this time. Its default is the time for which the scheduler awaits termination, or else
      * {@code spring.lifecycle.timeout-per-shutdown-phase}. The stop of a {@code Lifecycle} bean is interrupted after this time, by default
-     * five seconds at a shutdown and 25 s otherwise.
+     * five seconds at a shutdown and 25 s otherwise. Unless this attribute is set, a drain, a move or a step-down lets a run finish.
      *
      * <p>The grace does not apply if the key is lost. The singleton then has 3 s, or its {@link #outageGrace}.
      */

@@ -1,5 +1,6 @@
 package dev.highlander.spring;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.highlander.Highlander;
 import dev.highlander.Location;
 import dev.highlander.Locator;
@@ -30,6 +31,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.InvalidEndpointRequestException;
+import org.springframework.boot.actuate.endpoint.OperationResponseBody;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 import org.springframework.boot.actuate.endpoint.annotation.Selector;
@@ -64,17 +66,24 @@ public final class HighlanderEndpoint {
      * @param node the name of this instance
      * @param locks the condition of its lock service
      * @param lease the length of the lease, if there is one
-     * @param singletons all open singletons, sorted by key
+     * @param singletons all singletons that are open or switched off, sorted by key
      */
+    @JsonInclude(JsonInclude.Include.ALWAYS)
     public record Overview(
-            String node, String locks, @Nullable String lease, List<SingletonReport> singletons) {}
+            String node, String locks, @Nullable String lease, List<SingletonReport> singletons)
+            implements OperationResponseBody {}
+
+    /** Boot writes an {@link OperationResponseBody} with a mapper of its own, which ignores the application's settings for JSON. */
+    private static final class Reports extends ArrayList<SingletonReport> implements OperationResponseBody {
+        private static final long serialVersionUID = 1;
+    }
 
     /** Reports all singletons. Asks the lock service for the holders of up to 50 keys on standby, for at most two seconds. */
     @ReadOperation
     public Overview overview() {
-        List<Singleton> all = highlander.singletons().stream()
-                .sorted(Comparator.comparing(singleton -> singleton.key().toString()))
-                .toList();
+        List<SingletonReport> all = report(highlander.singletons());
+        addSwitchedOff(all, key -> true);
+        all.sort(Comparator.comparing(SingletonReport::key));
         String condition = watch.verdict().text() + " " + String.join(" ", watch.problems(List.of()));
         return new Overview(
                 locks.node().name(),
@@ -83,14 +92,24 @@ public final class HighlanderEndpoint {
                         .lease()
                         .map(lease -> lease.length().toString())
                         .orElse(null),
-                report(all));
+                all);
     }
 
     /** Reports the singletons with this key: one, unless the application wraps the key twice. Returns null if there is none. */
     @ReadOperation
     public @Nullable List<SingletonReport> singleton(@Selector String key) {
-        List<Singleton> found = find(key);
-        return found.isEmpty() ? null : report(found);
+        List<SingletonReport> found = report(find(key));
+        addSwitchedOff(found, key::equals);
+        return found.isEmpty() ? null : found;
+    }
+
+    private void addSwitchedOff(List<SingletonReport> reports, Predicate<String> isMeant) {
+        for (String key : watch.switchedOff()) {
+            if (isMeant.test(key)
+                    && reports.stream().noneMatch(open -> open.key().equals(key))) {
+                reports.add(SingletonReports.ofSwitchedOff(key));
+            }
+        }
     }
 
     /**
@@ -213,7 +232,7 @@ public final class HighlanderEndpoint {
         Map<Key, Holder> holders = holders(singletons);
         Reachability.Verdict verdict = watch.verdict();
         boolean ready = watch.isReady();
-        List<SingletonReport> reports = new ArrayList<>();
+        List<SingletonReport> reports = new Reports();
         for (Singleton singleton : singletons) {
             reports.add(SingletonReports.of(
                     singleton,

@@ -1,5 +1,6 @@
 package dev.highlander.spring;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.highlander.job.JobStatus;
 import dev.highlander.job.RunRecord;
 import java.time.Instant;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param problem why this instance can't read or write the record
  * @param history the latest runs on all instances, and ticks that did not run; the newest first
  */
+@JsonInclude(JsonInclude.Include.ALWAYS)
 public record JobReport(
         String name,
         String schedule,
@@ -46,6 +48,7 @@ public record JobReport(
      * @param ended when the run was seen to end
      * @param detail a few words for people; often empty
      */
+    @JsonInclude(JsonInclude.Include.ALWAYS)
     public record RunReport(
             String tick,
             String lastTick,

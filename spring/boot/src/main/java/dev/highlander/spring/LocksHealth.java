@@ -64,6 +64,7 @@ public final class LocksHealth {
                         .filter(watch::hasStoppedBean)
                         .map(each -> each.key().toString())
                         .toList());
+        details.put("off", watch.switchedOff());
         Stream<Standstill> obeyed = singletons.stream().flatMap(singleton -> singleton.standstill().stream());
         details.put(
                 "standstills", obeyed.map(Object::toString).distinct().sorted().toList());

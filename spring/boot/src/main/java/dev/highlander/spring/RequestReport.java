@@ -1,11 +1,13 @@
 package dev.highlander.spring;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.highlander.Receipt;
 import dev.highlander.Request;
 import dev.highlander.Request.Action;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.actuate.endpoint.OperationResponseBody;
 
 /**
  * The result of a request to other instances.
@@ -20,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param busy the instances that may still run something against the request
  * @param silent the instances that the request may concern, and that did not answer
  */
+@JsonInclude(JsonInclude.Include.ALWAYS)
 public record RequestReport(
         String outcome,
         List<String> nodes,
@@ -27,7 +30,8 @@ public record RequestReport(
         String message,
         List<String> warnings,
         List<String> busy,
-        List<String> silent) {
+        List<String> silent)
+        implements OperationResponseBody {
     /** A report without a message, warnings, and busy or silent instances. */
     public RequestReport(String outcome, List<String> nodes, @Nullable Boolean lasting) {
         this(outcome, nodes, lasting, "", List.of(), List.of(), List.of());

@@ -1,5 +1,6 @@
 package dev.highlander.spring;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param last its latest transition on this instance
  * @param jobs its jobs, if it runs on a schedule
  */
+@JsonInclude(JsonInclude.Include.ALWAYS)
 public record SingletonReport(
         String key,
         String child,
@@ -50,6 +52,7 @@ public record SingletonReport(
      * @param token the token of its term, if it is known
      * @param since when its term began, if that is known
      */
+    @JsonInclude(JsonInclude.Include.ALWAYS)
     public record HolderReport(
             String node,
             @Nullable String address,
@@ -65,6 +68,7 @@ public record SingletonReport(
      * @param at the time of the step
      * @param cause the class of the failure, if there was one. Its message is left out, because it may hold secrets
      */
+    @JsonInclude(JsonInclude.Include.ALWAYS)
     public record TransitionReport(
             String from,
             String to,

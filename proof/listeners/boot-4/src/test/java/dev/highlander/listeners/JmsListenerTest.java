@@ -196,9 +196,8 @@ class JmsListenerTest extends ListenerContract {
     }
 
     @Test
-    void the_remedies_of_the_warnings_switch_a_listener_off(CapturedOutput log) throws InterruptedException {
-        Instance noCandidate =
-                start(List.of(Orders.class), "spring.jms.listener.auto-startup=false", "highlander.candidate=false");
+    void a_listener_can_be_kept_off_an_instance_or_paused() throws InterruptedException {
+        Instance noCandidate = start(List.of(Orders.class), "highlander.candidate=false");
         assertThat(start(List.of(Conditional.class)).locks.claimed()).isZero();
         Instance paused = start(List.of(Orders.class));
         FakeLocks.FakeHold hold = paused.grant();
@@ -208,7 +207,6 @@ class JmsListenerTest extends ListenerContract {
 
         soon().until(() -> hold.isReleased() && !container(paused).isRunning());
         assertThat(noCandidate.locks.waiting(ORDERS)).isZero();
-        assertThat(log.getAll()).doesNotContain("auto-startup");
     }
 
     @Test

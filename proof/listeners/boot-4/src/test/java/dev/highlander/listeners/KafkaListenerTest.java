@@ -94,6 +94,32 @@ class KafkaListenerTest extends ListenerContract {
         return instance.context.getBean(KafkaListenerEndpointRegistry.class).getListenerContainer("orders");
     }
 
+    @Test
+    void a_literal_auto_startup_is_refused_and_its_remedy_leaves_the_start_to_the_application() {
+        assertRefused("#{false}", LiterallyOff.class);
+
+        Instance instance = start(List.of(StartedByHand.class));
+        assertThat(instance.locks.claimed()).isZero();
+        container(instance).start();
+        instance.grant();
+
+        soon().until(() -> instance.handler.handled.equals(numbers(0, BACKLOG)));
+    }
+
+    static class LiterallyOff {
+        @KafkaListener(id = "orders", topics = "${queue}", autoStartup = "false")
+        @ClusterSingleton("orders")
+        void receive(String order) {}
+    }
+
+    record StartedByHand(Handler handler) {
+        @KafkaListener(id = "orders", idIsGroup = false, topics = "${queue}", autoStartup = "#{false}")
+        @ClusterSingleton("orders")
+        void receive(String order) {
+            handler.handle(order);
+        }
+    }
+
     /** As {@code CommonContainerStoppingErrorHandler} does. */
     @Override
     Trouble.Kind stopOnPurpose(Lifecycle container) {

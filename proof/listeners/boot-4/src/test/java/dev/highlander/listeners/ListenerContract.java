@@ -18,11 +18,14 @@ import dev.highlander.lock.Locks;
 import dev.highlander.lock.Loss;
 import dev.highlander.spring.LocksHealth;
 import dev.highlander.spring.internal.SetupException;
+import dev.highlander.spring.internal.messaging.Receivers;
 import dev.highlander.testkit.FakeLocks;
 import dev.highlander.time.Time;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -42,6 +45,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.Lifecycle;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -355,24 +359,72 @@ abstract class ListenerContract {
                         each -> each.kind() == Trouble.Kind.WORK_FAILED);
     }
 
+    private Instance startSwitchedOff() {
+        return start(
+                List.of(singleton()),
+                "spring.kafka.listener.auto-startup=false",
+                "spring.jms.listener.auto-startup=false",
+                "spring.rabbitmq.listener.simple.auto-startup=false");
+    }
+
+    private static List<Lifecycle> registries(Instance instance) {
+        return instance.context.getBeansOfType(Lifecycle.class).entrySet().stream()
+                .filter(bean -> bean.getKey().endsWith("ListenerEndpointRegistry"))
+                .map(Map.Entry::getValue)
+                .toList();
+    }
+
+    private static List<Lifecycle> listedContainers(Instance instance) {
+        return registries(instance).stream()
+                .flatMap(each ->
+                        ReflectionTestUtils.<Collection<Lifecycle>>invokeMethod(each, "getListenerContainers").stream())
+                .toList();
+    }
+
+    private static boolean isOpen(Instance instance) {
+        return !instance.context.getBean(Highlander.class).singletons().isEmpty();
+    }
+
     @Test
-    void switches_that_have_no_effect_get_a_warning(CapturedOutput log) {
-        String[] off = {
-            "spring.kafka.listener.auto-startup=false",
-            "spring.jms.listener.auto-startup=false",
-            "spring.rabbitmq.listener.simple.auto-startup=false"
-        };
-        start(List.of(singleton(), ordinary()), "other=" + queue).context.close();
-        assertThat(log.getAll()).doesNotContain("highlander.candidate", "Request.pause");
+    void without_auto_startup_it_claims_its_key_only_when_the_application_starts_it(CapturedOutput log) {
+        Instance instance = startSwitchedOff();
+        instance.context.stop();
+        instance.context.start();
+        instance.context.getBean(Receivers.class).listeners().warnUnlessStartedIn(Duration.ZERO);
 
-        Instance instance = start(List.of(singleton()), off);
-        instance.context.getBeansOfType(Lifecycle.class).forEach((name, bean) -> {
-            if (name.endsWith("ListenerEndpointRegistry")) {
-                bean.stop();
-            }
-        });
+        assertThat(isOpen(instance)).isFalse();
+        assertThat(instance.context.getBean(LocksHealth.class).report().details())
+                .containsEntry("off", List.of("orders"));
+        soon().until(() -> log.getAll().contains("never started"));
 
-        assertThat(log.getAll()).containsOnlyOnce("highlander.candidate").containsOnlyOnce("Request.pause");
+        listedContainers(instance).forEach(Lifecycle::start);
+
+        soon().until(() -> isOpen(instance));
+        assertThat(instance.handler.handled).isEmpty();
+        assertThat(listedContainers(instance)).isEmpty();
+        instance.grant();
+        soon().until(() -> instance.handler.handled.equals(numbers(0, BACKLOG)));
+        assertThat(instance.failures).isEmpty();
+    }
+
+    @Test
+    void the_registry_switches_it_on_and_off_on_a_standby_and_on_the_holder() {
+        Instance instance = startSwitchedOff();
+        registries(instance).forEach(Lifecycle::start);
+        assertThat(isOpen(instance)).isTrue();
+
+        registries(instance).forEach(Lifecycle::stop);
+        soon().until(() -> !isOpen(instance) && instance.locks.waiting(ORDERS) == 0);
+
+        registries(instance).forEach(Lifecycle::start);
+        FakeLocks.FakeHold hold = instance.grant();
+        soon().until(() -> instance.handler.handled.equals(numbers(0, BACKLOG)));
+        registries(instance).forEach(Lifecycle::stop);
+        soon().until(() -> !isOpen(instance) && hold.isReleased());
+        assertThat(container(instance).isRunning()).isFalse();
+
+        container(instance).start();
+        soon().until(() -> isOpen(instance));
     }
 
     @Test

@@ -28,7 +28,11 @@ import org.springframework.test.annotation.DirtiesContext;
 /** Stepping down by the endpoint, as HTTP and Boot make it, where it is given to whoever asks. */
 @SpringBootTest(
         webEnvironment = WebEnvironment.RANDOM_PORT,
-        properties = {"spring.datasource.url=jdbc:h2:mem:stepdown", "management.endpoint.highlander.access=unrestricted"
+        properties = {
+            "spring.datasource.url=jdbc:h2:mem:stepdown",
+            "management.endpoint.highlander.access=unrestricted",
+            "spring.jackson.property-naming-strategy=UPPER_CAMEL_CASE", // the endpoint must ignore these two
+            "spring.jackson.default-property-inclusion=non_empty"
         })
 @DirtiesContext // or its singletons would run on beside later tests
 class StepDownTest {
@@ -51,7 +55,8 @@ class StepDownTest {
                 .contains("\"key\":\"mail-relay\"");
 
         await().atMost(Duration.ofMinutes(2)).until(() -> relay.state() == State.STANDBY);
-        assertThat(http("GET", "/actuator/highlander/mail-relay", "")).contains("\"here\":false", "to others");
+        assertThat(http("GET", "/actuator/highlander/mail-relay", ""))
+                .contains("\"here\":false", "\"token\":null", "to others");
     }
 
     @Test

@@ -104,15 +104,6 @@ class JobsOfMethodsTest extends ScheduledFixture {
     }
 
     @Test
-    void a_time_limit_below_a_second_is_a_warning() {
-        try (Log log = Log.of("dev.highlander.job")) {
-            application(Attributes.class)
-                    .withPropertyValues("limit=30")
-                    .run(context -> assertThat(log.awaits("time limit")).contains("30 ms"));
-        }
-    }
-
-    @Test
     void the_job_of_a_factory_bean_runs_or_is_named_in_a_warning() {
         assertJobsOfFactory(Object.class, 0);
         assertJobsOfFactory(Attributes.class, 1);

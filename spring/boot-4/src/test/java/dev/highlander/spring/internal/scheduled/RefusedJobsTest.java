@@ -6,6 +6,8 @@ import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.spring.Log;
 import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
@@ -39,6 +41,38 @@ class RefusedJobsTest extends ScheduledFixture {
                         .run(context -> assertThat(context)
                                 .getFailure()
                                 .hasMessageContainingAll("\"keyed\"", "every instance", "highlander.schedule(")));
+    }
+
+    @Test
+    void a_small_number_without_a_unit_is_refused() {
+        for (String setting : List.of("limit=600", "grace=1", "outage=999", "highlander.stand-aside=30")) {
+            String number = setting.substring(setting.indexOf('=') + 1);
+            application(Limits.class)
+                    .withPropertyValues(setting)
+                    .run(context -> assertThat(context).getFailure().hasStackTraceContaining("Write " + number + "s"));
+        }
+    }
+
+    @Test
+    void other_durations_are_accepted() {
+        for (String settings : List.of(
+                "limit=600s grace=0 pause=600 highlander.stand-aside=0",
+                "limit=1000 grace=600ms highlander.stand-aside=1h30m")) {
+            application(Limits.class)
+                    .withPropertyValues(settings.split(" ", -1))
+                    .run(context -> assertThat(context).hasNotFailed());
+        }
+    }
+
+    static class Limits {
+        @Scheduled(cron = "@yearly")
+        @ClusterSingleton(value = "job", timeLimit = "${limit:}", grace = "${grace:}", retryPause = "${pause:}")
+        void job() {}
+
+        @ClusterSingleton(value = "loop", outageGrace = "${outage:}")
+        void loop() throws InterruptedException {
+            new CountDownLatch(1).await();
+        }
     }
 
     @Test

@@ -2,10 +2,18 @@ package dev.highlander.spring.internal.scheduled;
 
 import static dev.highlander.spring.Refusals.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import dev.highlander.Highlander;
+import dev.highlander.Singleton;
+import dev.highlander.State;
 import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.spring.Log;
+import dev.highlander.spring.Ran;
+import dev.highlander.spring.internal.actuator.LocksWatch;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -60,16 +68,96 @@ class StopAndStartButtonTest extends ScheduledFixture {
     }
 
     @Test
-    void the_stop_of_a_singleton_names_the_pause_of_its_key() {
+    void the_buttons_close_and_open_the_singleton_of_their_bean() {
         application(ThreeBeans.class, Button.class).run(context -> {
-            formsOfFirst(context).forEach(bean -> processor(context).postProcessBeforeDestruction(bean, "any"));
+            for (Object bean : formsOfFirst(context)) {
+                processor(context).postProcessBeforeDestruction(bean, "any");
+                await().atMost(TIMEOUT).until(() -> keys(context).equals(List.of("second")));
+                assertThat(context.getBean(LocksWatch.class).switchedOff()).containsExactly("first");
+
+                processor(context).postProcessAfterInitialization(bean, "any");
+                await().atMost(TIMEOUT).until(() -> keys(context).equals(List.of("first", "second")));
+                assertThat(context.getBean(LocksWatch.class).switchedOff()).isEmpty();
+            }
 
             assertThat(warnings()).hasSize(3).allMatch(line -> line.contains("\"first\""));
         });
     }
 
     @Test
-    void a_refresh_and_a_shutdown_give_no_warning() {
+    void the_open_run_finishes_beyond_its_grace_and_no_further_one_begins() {
+        application(Payouts.class).run(context -> {
+            Payouts payouts = context.getBean(Payouts.class);
+            assertThat(ran.next()).isEqualTo("began");
+            Singleton singleton = singleton(context);
+
+            processor(context).postProcessBeforeDestruction(payouts, "any");
+
+            await().during(Duration.ofMillis(300)).atMost(TIMEOUT).until(singleton::isRunning);
+            payouts.mayEnd.release();
+            await().atMost(TIMEOUT)
+                    .until(() -> singleton.state() == State.CLOSED
+                            && locks.holds().get(0).isReleased());
+            assertThat(ran.next()).isEqualTo("finished");
+            assertThat(ran.isEmpty()).isTrue();
+
+            processor(context).postProcessAfterInitialization(payouts, "any");
+            assertThat(ran.next()).isEqualTo("began");
+        });
+    }
+
+    @Test
+    void a_start_during_that_run_keeps_the_key() {
+        application(Payouts.class).run(context -> {
+            Payouts payouts = context.getBean(Payouts.class);
+            assertThat(ran.next()).isEqualTo("began");
+
+            processor(context).postProcessBeforeDestruction(payouts, "any");
+            processor(context).postProcessAfterInitialization(payouts, "any");
+            payouts.mayEnd.release();
+
+            assertThat(List.of(ran.next(), ran.next())).containsExactly("finished", "began");
+            assertThat(locks.holds()).hasSize(1);
+        });
+    }
+
+    @Test
+    void a_shutdown_gives_that_run_only_its_grace() {
+        application(Payouts.class).run(context -> {
+            assertThat(ran.next()).isEqualTo("began");
+            processor(context).postProcessBeforeDestruction(context.getBean(Payouts.class), "any");
+        });
+
+        assertThat(locks.holds().get(0).isReleased()).isTrue();
+        assertThat(ran.isEmpty()).isTrue();
+    }
+
+    static class Payouts {
+        final Semaphore mayEnd = new Semaphore(0);
+        private final Ran ran;
+
+        Payouts(Ran ran) {
+            this.ran = ran;
+        }
+
+        @Scheduled(fixedRate = 10)
+        @ClusterSingleton(value = "jobs", grace = "10ms")
+        void pay() throws InterruptedException {
+            ran.tell("began");
+            mayEnd.acquire();
+            ran.tell("finished");
+        }
+    }
+
+    private static List<String> keys(ApplicationContext context) {
+        return context.getBean(Highlander.class).singletons().stream()
+                .map(each -> each.key().toString())
+                .sorted()
+                .toList();
+    }
+
+    @Test
+    void a_refresh_and_a_shutdown_are_no_stop() {
         application(Mixed.class, StopsAtShutdown.class).run(context -> {
             Mixed bean = context.getBean(Mixed.class);
 

@@ -7,7 +7,11 @@ import dev.highlander.TermTask;
 import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.spring.Fakes;
 import dev.highlander.spring.Log;
+import dev.highlander.spring.Refusals;
+import dev.highlander.supervisor.Restart;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.DynamicTest;
@@ -16,7 +20,7 @@ import org.junit.jupiter.api.TestFactory;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 
-/** Warnings of a loop that runs in one endless transaction, or whose calls within its bean get no transaction. */
+/** A loop must not run in one endless transaction, and gets a warning if its calls within its bean get no transaction. */
 class TransactionWarningsTest {
     @TestFactory
     Stream<DynamicTest> a_transaction_that_a_call_within_the_bean_leaves_out_is_warned_of() {
@@ -37,30 +41,17 @@ class TransactionWarningsTest {
     }
 
     @Test
-    void a_singleton_in_one_transaction_is_warned_of() {
-        try (Log log = Log.of("dev.highlander.spring")) {
-            start(InOneTransaction.class);
-
-            assertThat(log.all())
-                    .singleElement()
-                    .asString()
-                    .contains("loop", "\"relay\"", "@Transactional", "one transaction");
+    void an_endless_loop_in_one_transaction_is_refused() {
+        for (Class<?> loop : List.of(InOneTransaction.class, NeverReturns.class)) {
+            Refusals.assertRefused(
+                    Fakes.granted().withBean("relay", loop), "The method loop of the bean \"relay\"", "NOT_SUPPORTED");
         }
     }
 
     @Test
-    void one_outside_of_its_class_transactions_is_not() {
-        try (Log log = Log.of("dev.highlander.spring")) {
-            start(Outside.class);
-
-            assertThat(log.all()).isEmpty();
-        }
-    }
-
-    private static void start(Class<?> bean) {
-        Fakes.granted()
-                .withBean("relay", bean)
-                .run(context -> assertThat(context).hasNotFailed());
+    void one_that_opts_out_or_runs_once_is_fine() {
+        assertThat(warning(Outside.class)).isEmpty();
+        assertThat(warning(Once.class)).isEmpty();
     }
 
     private static Optional<String> warning(Class<?> bean) {
@@ -178,6 +169,22 @@ class TransactionWarningsTest {
     static class InOneTransaction {
         @ClusterSingleton("relay")
         void loop() {}
+    }
+
+    static class NeverReturns {
+        @Transactional
+        @ClusterSingleton(value = "relay", restart = Restart.ON_FAILURE)
+        void loop() throws InterruptedException {
+            while (true) {
+                new CountDownLatch(1).await();
+            }
+        }
+    }
+
+    @Transactional
+    static class Once {
+        @ClusterSingleton(value = "relay", restart = Restart.ON_FAILURE)
+        void warmUp() {}
     }
 
     @Transactional

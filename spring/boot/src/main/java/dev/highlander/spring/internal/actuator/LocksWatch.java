@@ -2,6 +2,7 @@ package dev.highlander.spring.internal.actuator;
 
 import dev.highlander.Singleton;
 import dev.highlander.internal.health.NodeHealth;
+import dev.highlander.lock.Key;
 import dev.highlander.lock.Locks;
 import java.time.Duration;
 import java.util.Collection;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class LocksWatch extends NodeHealth {
     private final Set<Singleton> stopped = ConcurrentHashMap.newKeySet();
     private final Map<Singleton, String> ofBeans = new ConcurrentHashMap<>();
+    private final Set<Key> switchedOff = ConcurrentHashMap.newKeySet();
     private volatile List<String> ofRefresh = List.of();
 
     public LocksWatch(Locks locks, Duration timeout) {
@@ -39,6 +41,20 @@ public final class LocksWatch extends NodeHealth {
             stopped.remove(singleton);
         }
         ofBeans.compute(singleton, (same, earlier) -> problem);
+    }
+
+    /** Notes whether the application has switched the schedules or the listener of {@code key} off. */
+    public void switched(Key key, boolean isOff) {
+        if (isOff) {
+            switchedOff.add(key);
+        } else {
+            switchedOff.remove(key);
+        }
+    }
+
+    /** The keys that are switched off on this instance, sorted. */
+    public List<String> switchedOff() {
+        return switchedOff.stream().map(Key::toString).sorted().toList();
     }
 
     public boolean hasStoppedBean(Singleton singleton) {

@@ -76,6 +76,11 @@ public final class SingletonReports {
                 jobs);
     }
 
+    public static SingletonReport ofSwitchedOff(String key) {
+        String why = "It is switched off on this instance, and claims no key until the application starts it.";
+        return new SingletonReport(key, key, false, State.CLOSED.name(), why, null, null, null, null);
+    }
+
     /** Adds the token and the start of the term from {@code where}, if it names the same holder. */
     public static Holder complete(Holder holder, Location where) {
         return where.node().equals(Optional.of(holder.node()))

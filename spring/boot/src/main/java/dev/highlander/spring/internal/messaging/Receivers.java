@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -18,7 +19,11 @@ import org.springframework.context.SmartLifecycle;
 
 /** Takes annotated listeners and flows from Spring before it starts them, even if Highlander is switched off. */
 public final class Receivers
-        implements BeanFactoryPostProcessor, SmartInitializingSingleton, SmartLifecycle, Listeners.Owner {
+        implements BeanFactoryPostProcessor,
+                SmartInitializingSingleton,
+                SmartLifecycle,
+                DisposableBean,
+                Listeners.Owner {
     private static final List<String> FLOW_TYPES = List.of(
             "org.springframework.integration.dsl.IntegrationFlow",
             "org.springframework.integration.endpoint.AbstractEndpoint",
@@ -81,7 +86,13 @@ public final class Receivers
     @Override
     public void start() {
         listeners.requireContainers();
+        listeners.expectStarts();
         byBeanName.values().forEach(bean -> bean.ifPresent(Receiver::checkLateSetup));
+    }
+
+    @Override
+    public void destroy() {
+        listeners.close();
     }
 
     @Override

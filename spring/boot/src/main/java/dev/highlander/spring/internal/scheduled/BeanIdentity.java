@@ -19,7 +19,7 @@ final class BeanIdentity {
         return ClassUtils.getUserClass(AopProxyUtils.ultimateTargetClass(bean));
     }
 
-    private static Object targetOf(Object bean) {
+    static Object targetOf(Object bean) {
         if (!(bean instanceof Advised proxy)) {
             return bean;
         }

@@ -5,7 +5,6 @@ import dev.highlander.spring.internal.Beans;
 import dev.highlander.spring.internal.connections.PoolDemand;
 import io.micrometer.observation.ObservationRegistry;
 import java.lang.StackWalker.Option;
-import java.lang.System.Logger.Level;
 import java.lang.ref.WeakReference;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
@@ -34,11 +33,13 @@ import org.springframework.scheduling.config.ScheduledTask;
  * the settings of this processor's schedulers.
  */
 public final class ScheduledProcessor extends ScheduledAnnotationBeanPostProcessor {
-    private static final System.Logger LOG = System.getLogger("dev.highlander.spring");
-
     /** The beans that are singletons as a whole, even if their schedules are off. A refresh discards beans, so the references are weak. */
     private final List<WeakReference<Object>> annotatedBeans = new CopyOnWriteArrayList<>();
 
+    /** The beans whose schedules the application has stopped, without their proxies. */
+    private final List<WeakReference<Object>> stoppedBeans = new CopyOnWriteArrayList<>();
+
+    private volatile Runnable onSwitch = () -> {};
     private final GuardedRegistrar registrar;
     private final Set<ScheduledJobs> singletons = new CopyOnWriteArraySet<>();
     private final PoolDemand poolDemand = new PoolDemand();
@@ -69,6 +70,9 @@ public final class ScheduledProcessor extends ScheduledAnnotationBeanPostProcess
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
+        if (stoppedBeans.removeIf(stopped -> refersTo(stopped, bean))) {
+            onSwitch.run();
+        }
         if (beans == null || Beans.annotationOf(beans, name, AopProxyUtils.ultimateTargetClass(bean)) == null) {
             return super.postProcessAfterInitialization(bean, name);
         }
@@ -84,9 +88,12 @@ public final class ScheduledProcessor extends ScheduledAnnotationBeanPostProcess
 
     /** An application that starts a bean's schedules itself may give any name, which does not lead to the {@code @Bean} method. */
     private boolean isAnnotated(Object bean) {
-        return annotatedBeans.stream()
-                .map(WeakReference::get)
-                .anyMatch(known -> known != null && BeanIdentity.isSame(known, bean));
+        return annotatedBeans.stream().anyMatch(known -> refersTo(known, bean));
+    }
+
+    private static boolean refersTo(WeakReference<Object> reference, Object bean) {
+        Object known = reference.get();
+        return known != null && BeanIdentity.isSame(known, bean);
     }
 
     /** The bean factory calls this at a shutdown or a refresh. Any other caller wants to stop the bean's schedules. */
@@ -97,15 +104,17 @@ public final class ScheduledProcessor extends ScheduledAnnotationBeanPostProcess
         if (caller.getName().startsWith(BeanFactory.class.getPackageName())) {
             return;
         }
-        for (ScheduledJobs singleton : singletons) {
-            if (singleton.isOpenFor(bean)) {
-                LOG.log(
-                        Level.WARNING,
-                        "postProcessBeforeDestruction has no effect on the singleton {0}, so its jobs go on. To stop them on all"
-                                + " instances, call highlander.request(Request.pause(\"{0}\")).",
-                        singleton.key());
-            }
-        }
+        stoppedBeans.removeIf(stopped -> stopped.refersTo(null) || refersTo(stopped, bean));
+        stoppedBeans.add(new WeakReference<>(BeanIdentity.targetOf(bean)));
+        onSwitch.run();
+    }
+
+    boolean isStopped(Object bean) {
+        return stoppedBeans.stream().anyMatch(stopped -> refersTo(stopped, bean));
+    }
+
+    void whenSwitched(Runnable listener) {
+        onSwitch = listener;
     }
 
     @Override

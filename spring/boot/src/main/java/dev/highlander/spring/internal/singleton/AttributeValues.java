@@ -51,6 +51,11 @@ record AttributeValues(ConfigurableListableBeanFactory beans) {
         return text(attribute).map(DurationBinding::parse);
     }
 
+    /** Like {@link #duration}, with the rule of {@link DurationBinding#parseLimit}. */
+    Optional<Duration> limit(String name, String attribute) {
+        return text(attribute).map(text -> DurationBinding.parseLimit(name, text));
+    }
+
     /** Empty if the attribute is blank. */
     Optional<Integer> number(String name, String attribute) {
         return text(attribute).map(text -> {

@@ -100,7 +100,7 @@ final class ChildFactory {
             }
             Method run = SingletonAnnotations.runOf(AopUtils.getTargetClass(bean));
             if (run != null) {
-                warnOfTransactions(origin, bean, run);
+                checkTransactions(origin, bean, run, annotation);
             }
             ChildSpec child = with(annotation, childOf(name, bean, key.toString(), origin))
                     .restart(annotation.restart());
@@ -189,11 +189,9 @@ final class ChildFactory {
         }
     }
 
-    /** Skips the check if AspectJ weaves the transactions in, because then no call can bypass them. */
-    private void warnOfTransactions(String origin, Object bean, Method entry) {
-        if (!beans.containsBean("org.springframework.transaction.config.internalTransactionAspect")) {
-            TransactionCheck.warn(origin, AopUtils.getTargetClass(bean), entry);
-        }
+    private void checkTransactions(String origin, Object bean, Method entry, ClusterSingleton annotation) {
+        boolean weaves = beans.containsBean("org.springframework.transaction.config.internalTransactionAspect");
+        TransactionCheck.check(origin, AopUtils.getTargetClass(bean), entry, annotation.restart(), weaves);
     }
 
     private ChildSpec childOf(String name, Object bean, String id, String origin) {
@@ -229,7 +227,7 @@ final class ChildFactory {
             throw SingletonProblems.badParameters(origin);
         }
         Object bean = beans.getBean(name);
-        warnOfTransactions(origin, bean, method);
+        checkTransactions(origin, bean, method, annotation);
         Method invocable = invocable(method, bean, origin);
         try {
             Key key = values.key(annotation.value(), origin);
@@ -250,7 +248,7 @@ final class ChildFactory {
         return new SingletonBean(key, loop, origin, name, watching);
     }
 
-    /** Warns when a loop first returns, because {@link LoopCalls} can't see every call. It uses the logger that reports the restart. */
+    /** Warns when a loop first returns, because {@link DirectCalls} can't see every call. It uses the logger that reports the restart. */
     private static SingletonListener firstReturn(String origin) {
         AtomicBoolean hasReturned = new AtomicBoolean();
         return transition -> {
@@ -374,7 +372,7 @@ final class ChildFactory {
     }
 
     private JobSettings settings(ClusterSingleton annotation) {
-        Optional<Duration> timeLimit = values.duration(annotation.timeLimit());
+        Optional<Duration> timeLimit = values.limit("timeLimit", annotation.timeLimit());
         int retries = values.number("retries", annotation.retries()).orElse(0);
         Optional<Duration> pause = values.duration(annotation.retryPause());
         boolean anybody =
@@ -443,10 +441,10 @@ final class ChildFactory {
     }
 
     private ChildSpec with(ClusterSingleton annotation, ChildSpec child) {
-        ChildSpec withGrace = values.duration(annotation.grace())
+        ChildSpec withGrace = values.limit("grace", annotation.grace())
                 .map(grace -> child.shutdown(shutdown(grace)))
                 .orElse(child);
-        withGrace = values.duration(annotation.outageGrace())
+        withGrace = values.limit("outageGrace", annotation.outageGrace())
                 .map(withGrace::outageGrace)
                 .orElse(withGrace);
         return values.duration(annotation.expectProgress())

@@ -3,6 +3,7 @@ package dev.highlander.spring.internal.singleton;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -13,6 +14,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -31,10 +33,18 @@ final class MethodCalls {
     /**
      * A call in the body of a method.
      *
+     * @param from the signature of that method
      * @param owner the name of the type on which it calls
-     * @param isUnconditional whether it is a plain call that comes before every branch of that body
+     * @param receiver {@link #THIS}, or the name of the field of {@code this} on which it calls. Null if that is unknown
      */
-    record Call(String owner, String name, String descriptor, boolean isUnconditional) {
+    record Call(
+            String from,
+            String owner,
+            String name,
+            String descriptor,
+            @Nullable String receiver) {
+        static final String THIS = "this";
+
         /** Ignores the return type, which an override may narrow. */
         boolean hasSignatureOf(Method method) {
             return name.equals(method.getName())
@@ -70,19 +80,37 @@ final class MethodCalls {
 
     /** Returns the methods that {@code from} reaches by calls on {@code this}. Such calls bypass the bean's proxy. */
     List<Method> onThis(Method from) {
-        return reachedFrom(from, body -> !body.otherReference).stream()
+        return methodsOf(reachedFrom(from, body -> !body.otherReference));
+    }
+
+    /** Returns the methods of this class that {@code from} reaches, on any object. */
+    List<Method> reachedFrom(Method from) {
+        return methodsOf(reachedFrom(from, body -> true));
+    }
+
+    private List<Method> methodsOf(Set<String> signatures) {
+        return signatures.stream()
                 .flatMap(each -> Stream.ofNullable(methods.get(each)))
                 .toList();
     }
 
-    /** Returns the calls that {@code from} makes itself. */
-    Stream<Call> by(Method from) {
-        return callsOf(signature(from));
+    /** Returns the methods in the source code of the class and its superclasses, in a fixed order. */
+    List<Method> declared() {
+        return new TreeMap<>(methods)
+                .values().stream().filter(each -> !each.isSynthetic()).toList();
+    }
+
+    /** Whether {@code method} has a loop, and can end only by an exception. */
+    boolean neverReturns(Method method) {
+        Body body = bodies.get(signature(method));
+        return body != null && body.jumps && !body.returns;
     }
 
     /** Returns the calls of {@code from}, and of the methods and lambdas of this class that it reaches. */
     Stream<Call> behind(Method from) {
-        return Stream.concat(by(from), reachedFrom(from, body -> true).stream().flatMap(this::callsOf));
+        return Stream.concat(
+                callsOf(signature(from)),
+                reachedFrom(from, body -> true).stream().flatMap(this::callsOf));
     }
 
     private Stream<Call> callsOf(String signature) {
@@ -129,33 +157,42 @@ final class MethodCalls {
                 @Nullable String signature,
                 String @Nullable [] exceptions) {
             // Skip an overridden method: the subclass was read first.
-            return bodies.containsKey(name + descriptor) ? new MethodVisitor(api) {} : new Body(name + descriptor);
+            return bodies.containsKey(name + descriptor)
+                    ? new MethodVisitor(api) {}
+                    : new Body(name + descriptor, Modifier.isStatic(access));
         }
     }
 
     /** Collects the calls of one method. */
     private final class Body extends MethodVisitor {
         private final String name;
+        private final boolean isStatic;
         private final List<Call> calls = new ArrayList<>();
         /** The signatures of the methods of this class that it calls. */
         private final Set<String> called = new LinkedHashSet<>();
         /** Whether it obtains another reference to the bean, such as its proxy from a field. Then the receiver of a call is unknown. */
         private boolean otherReference;
 
-        private boolean hasBranched;
+        /** The reference on top of the stack, in the form of {@link Call#receiver}. */
+        private @Nullable String top;
 
-        Body(String name) {
+        private boolean jumps;
+        private boolean returns;
+
+        Body(String name, boolean isStatic) {
             super(SpringAsmInfo.ASM_VERSION);
             this.name = name;
+            this.isStatic = isStatic;
         }
 
         @Override
         public void visitMethodInsn(int opcode, String owner, String method, String descriptor, boolean isInterface) {
             otherReference |= isBean(Type.getReturnType(descriptor));
-            calls.add(new Call(ClassUtils.convertResourcePathToClassName(owner), method, descriptor, !hasBranched));
-            if (opcode != Opcodes.INVOKESTATIC && owners.contains(owner)) {
-                called.add(method + descriptor);
+            if (opcode != Opcodes.INVOKESTATIC) {
+                add(owner, method, descriptor, descriptor.startsWith("()"));
             }
+            // The compiler checks the receiver of a method reference like this.
+            top = owner.equals("java/util/Objects") && method.equals("requireNonNull") ? top : null;
         }
 
         /** Collects lambdas and method references. */
@@ -163,44 +200,52 @@ final class MethodCalls {
         public void visitInvokeDynamicInsn(String method, String descriptor, Handle bootstrap, Object... arguments) {
             for (Object argument : arguments) {
                 if (argument instanceof Handle handle && handle.getTag() >= Opcodes.H_INVOKEVIRTUAL) {
-                    String owner = ClassUtils.convertResourcePathToClassName(handle.getOwner());
-                    calls.add(new Call(owner, handle.getName(), handle.getDesc(), false));
-                    if (owners.contains(handle.getOwner())) {
-                        called.add(handle.getName() + handle.getDesc());
-                    }
+                    boolean isBound = Type.getArgumentTypes(descriptor).length == 1;
+                    add(handle.getOwner(), handle.getName(), handle.getDesc(), isBound);
                 }
+            }
+            top = null;
+        }
+
+        private void add(String owner, String method, String descriptor, boolean isOnTop) {
+            String type = ClassUtils.convertResourcePathToClassName(owner);
+            calls.add(new Call(name, type, method, descriptor, isOnTop ? top : null));
+            if (owners.contains(owner)) {
+                called.add(method + descriptor);
             }
         }
 
         @Override
+        public void visitVarInsn(int opcode, int variable) {
+            top = opcode == Opcodes.ALOAD && variable == 0 && !isStatic ? Call.THIS : null;
+        }
+
+        @Override
         public void visitJumpInsn(int opcode, Label target) {
-            hasBranched = true;
+            jumps = true;
         }
 
         @Override
-        public void visitTableSwitchInsn(int min, int max, Label otherwise, Label... cases) {
-            hasBranched = true;
+        public void visitLabel(Label label) {
+            top = null; // another branch may have left another reference
         }
 
-        @Override
-        public void visitLookupSwitchInsn(Label otherwise, int[] keys, Label[] cases) {
-            hasBranched = true;
-        }
-
-        /** Only a jump or an exception reaches the code after a return or a throw. */
         @Override
         public void visitInsn(int opcode) {
-            hasBranched |= opcode == Opcodes.ATHROW || (opcode >= Opcodes.IRETURN && opcode <= Opcodes.RETURN);
+            returns |= opcode >= Opcodes.IRETURN && opcode <= Opcodes.RETURN;
+            top = opcode == Opcodes.DUP || opcode == Opcodes.POP ? top : null;
         }
 
         @Override
         public void visitFieldInsn(int opcode, String owner, String field, String descriptor) {
             otherReference |= isBean(Type.getType(descriptor));
+            top = opcode == Opcodes.GETFIELD && Call.THIS.equals(top) ? field : null;
         }
 
         @Override
         public void visitTypeInsn(int opcode, String type) {
             otherReference |= opcode == Opcodes.CHECKCAST && owners.contains(type);
+            top = opcode == Opcodes.CHECKCAST ? top : null;
         }
 
         @Override

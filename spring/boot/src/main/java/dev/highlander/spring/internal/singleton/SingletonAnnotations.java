@@ -7,7 +7,7 @@ import dev.highlander.spring.internal.Beans;
 import dev.highlander.spring.internal.SetupException;
 import dev.highlander.spring.internal.messaging.listeners.ListenerLibrary;
 import dev.highlander.spring.internal.scheduled.ScheduledMethod;
-import dev.highlander.spring.internal.singleton.LoopCalls.Loop;
+import dev.highlander.spring.internal.singleton.DirectCalls.Loop;
 import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.Task;
 import java.lang.reflect.Method;

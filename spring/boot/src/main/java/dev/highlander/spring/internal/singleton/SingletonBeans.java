@@ -71,7 +71,7 @@ final class SingletonBeans {
             all.add(bean);
             search.inspectBean(bean);
         });
-        LoopCalls.check(beans, all);
+        DirectCalls.check(beans, all, search.found);
         refuseDuplicates(search.found);
         search.found.forEach(singleton -> refuseWhatCannotRun(highlander, singleton));
         return new Found(List.copyOf(search.found), List.copyOf(search.refreshed), Set.copyOf(search.names));

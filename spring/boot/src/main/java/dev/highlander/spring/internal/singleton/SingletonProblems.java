@@ -134,23 +134,35 @@ final class SingletonProblems {
                 remedy);
     }
 
-    static SetupException loopInSchedule(String origin, String caller, Restart restart) {
+    static SetupException calledLoop(String origin, String caller, Restart restart) {
         return new SetupException(
-                calledLoop(origin, "the @Scheduled method " + caller, restart),
-                "Put @ClusterSingleton only on the method that has @Scheduled. If the loop is intended, remove the call.");
+                origin + " is a @ClusterSingleton without @Scheduled, so Highlander runs it by itself"
+                        + (restart == Restart.ALWAYS ? ", again and again" : "") + ". It is also called by " + caller
+                        + ", and the key does not guard that call.",
+                "For a job, put @ClusterSingleton only on the method that has @Scheduled. For work at the start, remove the call and add"
+                        + " @Scheduled(initialDelay = 0), which runs it once in each term. If the loop is intended, move its body into a"
+                        + " method without the annotation, and call that from both places. To lock each call, keep a lock such as"
+                        + " ShedLock's, as \"Locks outside of schedules\" in docs/coming-from.md shows.");
     }
 
-    static SetupException loopAtStart(String origin, String caller, Restart restart) {
+    static SetupException calledJob(String origin, String caller, String key, String job) {
         return new SetupException(
-                calledLoop(origin, "the start-up method " + caller, restart),
-                "@ClusterSingleton belongs on a @Scheduled method or an endless loop. For work at the start, remove the call and add"
-                        + " @Scheduled(initialDelay = 0), which runs it once in each term. Or keep a lock such as ShedLock's, as \"Locks outside of schedules\" in docs/coming-from.md shows.");
+                origin + " is a @ClusterSingleton job, and it is also called by " + caller
+                        + ". Unlike @SchedulerLock, the key does not guard that call, so it would run on any instance, beside the"
+                        + " scheduled run.",
+                "Replace the call with highlander.request(Request.runNow(\"" + key + "\", \"" + job
+                        + "\")), on the bean Highlander. If the work may run twice at the same time, move the job's body into a method"
+                        + " without the annotation, and call that from both places.");
     }
 
-    private static String calledLoop(String origin, String caller, Restart restart) {
-        return origin + " is a @ClusterSingleton without @Scheduled, so Highlander runs it by itself"
-                + (restart == Restart.ALWAYS ? ", again and again" : "") + ". It is also called by " + caller
-                + ", and the key does not guard that call.";
+    static SetupException endlessTransaction(String origin) {
+        return new SetupException(
+                origin
+                        + " is an endless loop and @Transactional, so it would run in one transaction that never commits. Nobody would"
+                        + " see what it writes, and a crash would roll all of that back.",
+                "Put @Transactional(propagation = Propagation.NOT_SUPPORTED) on this method, and open a transaction for each step with"
+                        + " a TransactionTemplate. If the method returns after its work, add @Scheduled to repeat it, or"
+                        + " restart = Restart.ON_FAILURE to run it once.");
     }
 
     static SetupException notOneBean(String origin) {

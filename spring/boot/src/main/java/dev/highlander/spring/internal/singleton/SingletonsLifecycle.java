@@ -19,6 +19,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -89,6 +90,7 @@ public final class SingletonsLifecycle
 
     private volatile List<RefreshedSchedule> refreshed = List.of();
     private volatile boolean hasHeardClose;
+    private final Switches switches;
 
     @GuardedBy("this")
     private List<SingletonBean> defined = List.of();
@@ -137,6 +139,7 @@ public final class SingletonsLifecycle
         this.anewEachTerm = anewEachTerm;
         this.ownsJobs = beans.getBeanNamesForType(Highlander.class, true, false).length > 0;
         this.lingering = lingering;
+        this.switches = new Switches(beans.getBean(Receivers.class).listeners(), health, this::followSwitches);
     }
 
     @Override
@@ -187,6 +190,7 @@ public final class SingletonsLifecycle
             health.refreshed(refreshed.stream()
                     .flatMap(each -> each.follow(this).stream())
                     .toList());
+            CompletableFuture<?> unused = followSwitches(); // as in plain Spring, a new bean's schedules are on
         } else if (closed.getApplicationContext().equals(context)) {
             hasHeardClose = true;
             stopBeforeWhatJobsUse();
@@ -226,6 +230,18 @@ public final class SingletonsLifecycle
                 openMissing();
             }
         }
+    }
+
+    /** Opens and closes singletons as the application has switched them. Returns the end of the stops of listeners. */
+    private synchronized CompletableFuture<?> followSwitches() {
+        open.removeIf(switches::takeClosed);
+        CompletableFuture<?>[] stops = defined.stream()
+                .flatMap(bean -> opened(bean).stream().map(singleton -> switches.follow(bean, singleton)))
+                .toArray(CompletableFuture<?>[]::new);
+        if (running) {
+            openMissing();
+        }
+        return CompletableFuture.allOf(stops);
     }
 
     private synchronized List<Singleton> opened(SingletonBean singleton) {
@@ -284,12 +300,17 @@ public final class SingletonsLifecycle
             }
         }
         CountDownLatch thisStart = stopped;
-        missing().stream().findFirst().ifPresent(any -> any.whenConfigured(() -> startScheduled(thisStart)));
+        missing().stream()
+                .filter(each -> each.scheduled() != null)
+                .findFirst()
+                .ifPresent(any -> any.whenConfigured(() -> startScheduled(thisStart)));
     }
 
     @GuardedBy("this")
     private List<SingletonBean> missing() {
-        return defined.stream().filter(each -> opened(each).isEmpty()).toList();
+        return defined.stream()
+                .filter(each -> !switches.isOff(each) && opened(each).isEmpty())
+                .toList();
     }
 
     /** Completes all scheduled singletons before it starts one, so that no job runs in an application that fails to start. */

@@ -1,5 +1,7 @@
 package dev.highlander.spring.internal.singleton;
 
+import dev.highlander.spring.internal.SetupException;
+import dev.highlander.supervisor.Restart;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -13,7 +15,7 @@ import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 
 /**
- * Warns of two mistakes with {@code @Transactional}. A loop may run in one endless transaction. Or it may call a transactional
+ * Finds two mistakes with {@code @Transactional}. A loop may run in one endless transaction. Or it may call a transactional
  * method of its own bean, which bypasses the proxy and gets no transaction.
  */
 final class TransactionCheck {
@@ -30,19 +32,25 @@ final class TransactionCheck {
 
     private TransactionCheck() {}
 
-    /** Checks {@code entry}, a method of {@code type} that is called once for each start of a singleton. */
-    static void warn(String origin, Class<?> type, Method entry) {
-        if (isTransactional(entry)) {
-            LOG.log(
-                    Level.WARNING,
-                    "{0} is @Transactional, so it runs in one transaction from its start to its end. If it is a loop,"
-                            + " nobody sees what it writes until it is stopped, and the database can''t clean up deleted rows meanwhile. Open a transaction for each step with a TransactionTemplate; if the"
-                            + " class has @Transactional, put @Transactional(propagation = Propagation.NOT_SUPPORTED) on"
-                            + " this method.",
-                    origin);
-            return;
+    /**
+     * Checks {@code entry}, a method of {@code type} that is called once for each start of a singleton. If AspectJ {@code weaves} the
+     * transactions in, no call can bypass them.
+     *
+     * @throws SetupException if it is an endless loop in one transaction
+     */
+    static void check(String origin, Class<?> type, Method entry, Restart restart, boolean weaves) {
+        MethodCalls calls = MethodCalls.in(type);
+        if (!isTransactional(entry)) {
+            if (!weaves) {
+                warnOfBypass(origin, calls, entry);
+            }
+        } else if (restart == Restart.ALWAYS || calls.neverReturns(entry)) {
+            throw SingletonProblems.endlessTransaction(origin);
         }
-        String missed = MethodCalls.in(type).onThis(entry).stream()
+    }
+
+    private static void warnOfBypass(String origin, MethodCalls calls, Method entry) {
+        String missed = calls.onThis(entry).stream()
                 .filter(TransactionCheck::isTransactional)
                 .map(method -> method.getName() + "()")
                 .distinct()

@@ -7,7 +7,7 @@
  * <ol>
  *   <li>When Spring creates it, {@code UnguardedCallCheck} refuses it if its work could also run without the key.
  *   <li>{@code SingletonBeans} finds it, and {@code ChildFactory} turns the bean or its method into a child spec.
- *       {@code LoopCalls} checks that no schedule or start-up callback calls a loop.
+ *       {@code DirectCalls} checks that no bean calls a loop or a job.
  *   <li>{@code SingletonsLifecycle} opens its singleton after the other beans have started, so that it can use them.
  *   <li>When the context stops, the singletons stop first. {@code RunsLifecycle} waits for runs after the web server has stopped.
  * </ol>

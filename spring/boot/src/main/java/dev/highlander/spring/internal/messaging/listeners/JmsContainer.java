@@ -212,15 +212,18 @@ public final class JmsContainer extends GatedContainer {
         }
 
         @Override
+        public void start() {
+            listeners.startRegistry(super.getListenerContainers(), super::start);
+        }
+
+        @Override
         public void stop() {
-            listeners.warnOfStop(super.getListenerContainers());
-            super.stop();
+            listeners.stopRegistry(super.getListenerContainers(), super::stop);
         }
 
         @Override
         public void stop(Runnable callback) {
-            listeners.warnOfStop(super.getListenerContainers());
-            super.stop(callback);
+            listeners.stopRegistry(super.getListenerContainers(), () -> super.stop(callback));
         }
     }
 }

@@ -44,6 +44,7 @@ import org.springframework.kafka.config.KafkaListenerEndpoint;
 import org.springframework.kafka.config.KafkaListenerEndpointRegistry;
 import org.springframework.kafka.config.MethodKafkaListenerEndpoint;
 import org.springframework.kafka.core.ConsumerFactory;
+import org.springframework.kafka.event.ConsumerStartingEvent;
 import org.springframework.kafka.event.ConsumerStoppedEvent;
 import org.springframework.kafka.event.ConsumerStoppedEvent.Reason;
 import org.springframework.kafka.event.ConsumerStoppingEvent;
@@ -87,6 +88,7 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
     private final Map<Thread, Consumer<?, ?>> consumers = new ConcurrentHashMap<>();
     private volatile CommitWindow window = new CommitWindow(Optional.empty());
     private volatile Optional<Term> term = Optional.empty();
+    private volatile boolean hasHadConsumer;
     private List<Optional<Object>> ownInterceptors = List.of();
 
     static ListenerContainer of(Object container, BeanFactory beans) {
@@ -103,7 +105,9 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
                 settings.getListenerTaskExecutor(),
                 () -> new SimpleAsyncTaskExecutor(container.getBeanName() + "-C-"))));
         container.setApplicationEventPublisher(observingPublisher(container.getApplicationEventPublisher(), event -> {
-            if (event instanceof ConsumerStoppingEvent stopping) {
+            if (event instanceof ConsumerStartingEvent) {
+                hasHadConsumer = true;
+            } else if (event instanceof ConsumerStoppingEvent stopping) {
                 skipped.rewind(positions(), stopping.getConsumer(), cutOff.hasBegun());
             } else if (event instanceof ConsumerStoppedEvent stopped
                     && FATAL_STOP_REASONS.contains(stopped.getReason())) {
@@ -171,6 +175,11 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
         return !container.isContainerPaused()
                 && assigned != null
                 && !assigned.stream().allMatch(container::isPartitionPaused);
+    }
+
+    @Override
+    boolean hasHadConsumerSinceStop() {
+        return hasHadConsumer;
     }
 
     @Override
@@ -289,6 +298,7 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
             return !isHandlerAtWork();
         });
         window.stopEnds();
+        hasHadConsumer = false;
         endLateCommits();
         if (!haveConsumersEnded()) {
             LOG.log(
@@ -466,15 +476,18 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
         }
 
         @Override
+        public void start() {
+            listeners.startRegistry(super.getListenerContainers(), super::start);
+        }
+
+        @Override
         public void stop() {
-            listeners.warnOfStop(super.getListenerContainers());
-            super.stop();
+            listeners.stopRegistry(super.getListenerContainers(), super::stop);
         }
 
         @Override
         public void stop(Runnable callback) {
-            listeners.warnOfStop(super.getListenerContainers());
-            super.stop(callback);
+            listeners.stopRegistry(super.getListenerContainers(), () -> super.stop(callback));
         }
     }
 }

@@ -54,6 +54,24 @@ public abstract class ListenerContainer extends Receiver {
 
     abstract void startContainer();
 
+    /** Makes sure that a start by other code handles no message. Containers of Kafka and JMS are like that from the beginning. */
+    void closeGate() {}
+
+    /** Takes the lock only outside of a term, because a stop holds it while it waits for a handler, which may be the caller. */
+    final boolean isStartedByOthers() {
+        if (isStarted()) {
+            return false;
+        }
+        synchronized (this) {
+            return !isStarted() && (isRunning() || hasHadConsumerSinceStop());
+        }
+    }
+
+    /** Covers a container that may have stopped itself at its closed gate, before anybody has seen it run. */
+    boolean hasHadConsumerSinceStop() {
+        return false;
+    }
+
     abstract Optional<UnprotectedReason> unprotectedReason();
 
     /** Whether the broker drops the messages that arrive while no instance listens. */

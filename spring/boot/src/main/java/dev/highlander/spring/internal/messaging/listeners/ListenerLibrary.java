@@ -42,10 +42,12 @@ public enum ListenerLibrary {
                 .findFirst();
     }
 
-    /** Whether the annotation of a listener method says {@code autoStartup = "false"}, so that no instance starts it by itself. */
+    /** Whether the annotation of a listener method says {@code autoStartup = "false"} literally. */
     static boolean hasAutoStartupFalse(Method method) {
         return MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY).stream()
-                .anyMatch(each -> each.getValue("autoStartup").equals(Optional.of("false")));
+                .anyMatch(each -> each.getValue("autoStartup")
+                        .filter(value -> "false".equalsIgnoreCase(value.toString()))
+                        .isPresent());
     }
 
     /** The full name of the annotation for listeners. */
@@ -60,7 +62,8 @@ public enum ListenerLibrary {
 
     /** Takes control of {@code container}. Empty if it is not of a supported type. */
     static Optional<ListenerContainer> wrapContainer(Object container, ConfigurableListableBeanFactory beans) {
-        LibraryName.resolve("a shutdown may warn of a stopped registry by mistake", LIFECYCLES);
+        LibraryName.resolve(
+                "it can't tell Spring's start and stop of the listeners from the application's", LIFECYCLES);
         Object target = Objects.requireNonNullElse(AopProxyUtils.getSingletonTarget(container), container);
         return Stream.of(values())
                 .filter(each -> Beans.isA(target.getClass(), each.containerType))

@@ -1,5 +1,6 @@
 package dev.highlander.spring.internal.messaging.listeners;
 
+import static dev.highlander.spring.internal.LibraryName.LIFECYCLES;
 import static dev.highlander.spring.internal.LibraryName.LIFECYCLES_STOP;
 
 import dev.highlander.lock.Key;
@@ -9,13 +10,18 @@ import dev.highlander.spring.internal.messaging.receiver.Receiver;
 import dev.highlander.spring.internal.messaging.receiver.Stacks;
 import dev.highlander.spring.internal.messaging.receiver.UnprotectedReason;
 import java.lang.reflect.Method;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -35,10 +41,22 @@ public final class Listeners {
             "its retries go on after a lost key, because ending them could lose the message",
             "Set an outageGrace that covers all attempts and their pauses, or an outage of the lock service can halt the JVM.");
 
+    /** How long the application may take to start a listener whose auto-startup is off, before a warning names it. */
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(1);
+
+    /** How long the stop of a registry waits for handlers. It covers their default grace. */
+    private static final long STOP_TIMEOUT_SECONDS = 30;
+
     private final ConfigurableListableBeanFactory beans;
     private final Map<Method, ListenerContainer> byMethod = new ConcurrentHashMap<>();
     private final Map<Object, Method> methodsByContainer = new ConcurrentHashMap<>();
+    private final Map<Method, ListenerSwitch> switches = new ConcurrentHashMap<>();
     private final List<Listener> listeners = new ArrayList<>();
+    private final AtomicBoolean hasStarted = new AtomicBoolean();
+    private volatile Supplier<CompletableFuture<?>> onSwitch = () -> CompletableFuture.completedFuture(null);
+
+    /** The threads on which a registry is starting or stopping its own containers. */
+    private final Set<Thread> inRegistry = ConcurrentHashMap.newKeySet();
 
     /** A listener method that is to run as a singleton. */
     private record Listener(Key key, Object bean, Method method) {}
@@ -143,14 +161,55 @@ public final class Listeners {
         if (container.retriesWithoutKey() || (isRetried && !container.endRetriesWithKey(bean, method))) {
             RETRIES_WITHOUT_KEY.warn(origin);
         }
-        if (!((SmartLifecycle) raw).isAutoStartup() && !ListenerLibrary.hasAutoStartupFalse(method) && isCandidate()) {
-            new UnprotectedReason(
-                            "its auto-startup is off, which has no effect: it listens whenever this instance has its key",
-                            "To switch it off here, put a condition such as @ConditionalOnProperty on its bean, which removes the whole"
-                                    + " bean. Or set highlander.candidate=false, with which this instance runs no singleton at all.")
-                    .warn(origin);
+        if (ListenerLibrary.hasAutoStartupFalse(method)) {
+            throw new UnprotectedReason(
+                            "it has autoStartup = \"false\", which may mean that Highlander or that your code is to start it."
+                                    + " So it might never listen, or listen too early",
+                            "Remove that attribute if Highlander is to start it. If your code starts it, write autoStartup = \"#{false}\".")
+                    .refusal(origin);
         }
+        ListenerSwitch wanted = new ListenerSwitch(container, this::switched);
+        if (!((SmartLifecycle) raw).isAutoStartup()) {
+            wanted.turnOff();
+        }
+        switches.put(method, wanted);
         methodsByContainer.put(raw, method);
+    }
+
+    /** Calls {@code listener} when the application has switched listeners on or off. It returns the end of their stops. */
+    public void whenSwitched(Supplier<CompletableFuture<?>> listener) {
+        onSwitch = listener;
+    }
+
+    private void switched() {
+        CompletableFuture<?> unused = onSwitch.get();
+    }
+
+    public boolean isSwitchedOff(Key key) {
+        return listeners.stream().anyMatch(each -> each.key().equals(key) && isSwitchedOff(each.method()));
+    }
+
+    private boolean isSwitchedOff(Method method) {
+        ListenerSwitch wanted = switches.get(method);
+        return wanted != null && wanted.isOff();
+    }
+
+    /** Call this when the context starts. Only the first call counts. */
+    public void expectStarts() {
+        if (!hasStarted.getAndSet(true) && !switches.isEmpty() && isCandidate()) {
+            warnUnlessStartedIn(START_TIMEOUT);
+        }
+    }
+
+    public void warnUnlessStartedIn(Duration time) {
+        UnprotectedReason never = new UnprotectedReason(
+                "its auto-startup is off and the application has never started it, so it does not listen on this instance",
+                "Start its container or the registry, or turn auto-startup on, unless this instance is not to listen.");
+        switches.forEach((method, each) -> each.ifStillOffAfter(time, () -> never.warn(describeMethod(method))));
+    }
+
+    public void close() {
+        switches.values().forEach(ListenerSwitch::close);
     }
 
     private boolean isCandidate() {
@@ -160,19 +219,56 @@ public final class Listeners {
                 .allMatch(name -> settings.bind(name, Boolean.class).orElseGet(() -> true));
     }
 
-    /** Called when the registry of {@code containers} is stopped. If Spring does that, it stops the singletons too. */
-    void warnOfStop(Collection<?> containers) {
-        if (Stacks.isIn(Thread.currentThread(), LIFECYCLES_STOP)) {
-            return;
+    /** Called when the registry of {@code containers} is started. Only a call by the application switches listeners on. */
+    void startRegistry(Collection<?> containers, Runnable startOthers) {
+        List<ListenerSwitch> ours = switchesOf(containers);
+        if (ours.stream().anyMatch(ListenerSwitch::isOff) && !isStartedBySpring()) {
+            ours.forEach(ListenerSwitch::turnOn);
+            switched();
         }
-        for (Listener listener : listeners) {
-            if (containers.stream().map(methodsByContainer::get).anyMatch(listener.method()::equals)) {
-                new UnprotectedReason(
-                                "the application has stopped its registry, which has no effect on it",
-                                "To stop it, pause its key " + listener.key()
-                                        + ", as with highlander.request(Request.pause(key))."
-                                        + " That stops it on all instances, until you resume the key.")
-                        .warn(describeMethod(listener.method()));
+        withSingletonsHidden(startOthers);
+    }
+
+    /** Looks only at the direct caller, because a lifecycle bean of the application may start the registry in its own start. */
+    private static boolean isStartedBySpring() {
+        return Stream.of(new Throwable().getStackTrace())
+                .filter(frame -> !frame.getClassName().startsWith(Listeners.class.getPackageName() + "."))
+                .limit(1)
+                .anyMatch(LIFECYCLES::isInLibrary);
+    }
+
+    /** Called when the registry of {@code containers} is stopped. If Spring does that, it stops the singletons too. */
+    void stopRegistry(Collection<?> containers, Runnable stopOthers) {
+        List<ListenerSwitch> ours = switchesOf(containers);
+        if (!ours.isEmpty() && !Stacks.isIn(Thread.currentThread(), LIFECYCLES_STOP)) {
+            ours.forEach(ListenerSwitch::turnOff);
+            CompletableFuture<?> stopped = onSwitch.get();
+            boolean isInHandler = byMethod.values().stream()
+                    .flatMap(ListenerContainer::consumerThreads)
+                    .anyMatch(Thread.currentThread()::equals);
+            if (!isInHandler) { // a handler would wait for itself
+                stopped.copy()
+                        .completeOnTimeout(null, STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                        .join();
+            }
+        }
+        withSingletonsHidden(stopOthers);
+    }
+
+    private List<ListenerSwitch> switchesOf(Collection<?> containers) {
+        return containers.stream()
+                .flatMap(each -> Stream.ofNullable(methodsByContainer.get(each)))
+                .flatMap(method -> Stream.ofNullable(switches.get(method)))
+                .toList();
+    }
+
+    private void withSingletonsHidden(Runnable action) {
+        boolean isOutermost = inRegistry.add(Thread.currentThread());
+        try {
+            action.run();
+        } finally {
+            if (isOutermost) {
+                inRegistry.remove(Thread.currentThread());
             }
         }
     }
@@ -186,9 +282,14 @@ public final class Listeners {
         }
     }
 
+    /** Keeps a singleton's container in the list while it is switched off, so that the application can start it with all others. */
     <C> List<C> withoutSingletons(Collection<C> all) {
+        boolean hidesAll = inRegistry.contains(Thread.currentThread());
         return all.stream()
-                .filter(each -> !methodsByContainer.containsKey(each))
+                .filter(each -> {
+                    Method method = methodsByContainer.get(each);
+                    return method == null || (!hidesAll && isSwitchedOff(method));
+                })
                 .toList();
     }
 

@@ -137,6 +137,18 @@ public final class RabbitContainer extends GatedContainer {
         container.start();
     }
 
+    @Override
+    void closeGate() {
+        if (!isStarted()) { // otherwise its stop closes the gate
+            synchronized (this) {
+                if (!isStarted() && !isGated() && canBeGated()) {
+                    gate.close();
+                    installGate();
+                }
+            }
+        }
+    }
+
     private void installGate() {
         if (isConsuming()) { // other code has started it, so a handler may be at work outside the gate
             endConsumers();
@@ -289,15 +301,18 @@ public final class RabbitContainer extends GatedContainer {
         }
 
         @Override
+        public void start() {
+            listeners.startRegistry(super.getListenerContainers(), super::start);
+        }
+
+        @Override
         public void stop() {
-            listeners.warnOfStop(super.getListenerContainers());
-            super.stop();
+            listeners.stopRegistry(super.getListenerContainers(), super::stop);
         }
 
         @Override
         public void stop(Runnable callback) {
-            listeners.warnOfStop(super.getListenerContainers());
-            super.stop(callback);
+            listeners.stopRegistry(super.getListenerContainers(), () -> super.stop(callback));
         }
     }
 }

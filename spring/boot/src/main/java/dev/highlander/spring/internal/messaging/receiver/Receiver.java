@@ -4,7 +4,6 @@ import dev.highlander.supervisor.ManagedComponent;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import javax.annotation.concurrent.GuardedBy;
 import org.springframework.context.Lifecycle;
 
 /** A listener container or a flow. Its stop returns only when no handler is in progress. */
@@ -13,8 +12,7 @@ public abstract class Receiver implements ManagedComponent {
 
     private final Lifecycle source;
 
-    @GuardedBy("this")
-    private boolean isStarted;
+    private volatile boolean isStarted;
 
     protected Receiver(Lifecycle source) {
         this.source = source;
@@ -37,6 +35,11 @@ public abstract class Receiver implements ManagedComponent {
     public final synchronized void stop() {
         stopAndWait();
         isStarted = false;
+    }
+
+    /** Whether Highlander has started it, and has not finished its stop. */
+    protected final boolean isStarted() {
+        return isStarted;
     }
 
     /** Undoes a start by other code, such as {@code context.start()} on a standby. */
