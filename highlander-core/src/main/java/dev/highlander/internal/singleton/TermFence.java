@@ -58,7 +58,7 @@ public final class TermFence {
 
     private final Hold hold;
     private final Locks locks;
-    private final long beganNanos = System.nanoTime();
+    private final long beganNanos;
 
     @GuardedBy("this")
     private final Map<Object, String> blockages = new LinkedHashMap<>();
@@ -71,6 +71,7 @@ public final class TermFence {
     TermFence(Hold hold, Locks locks) {
         this.hold = hold;
         this.locks = locks;
+        this.beganNanos = locks.time().nanos();
     }
 
     /**
@@ -108,7 +109,7 @@ public final class TermFence {
     }
 
     public long ageMillis() {
-        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos);
+        return TimeUnit.NANOSECONDS.toMillis(locks.time().nanos() - beganNanos);
     }
 
     public boolean isNodeClosed() {

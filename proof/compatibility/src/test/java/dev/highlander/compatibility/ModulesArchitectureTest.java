@@ -88,7 +88,7 @@ class ModulesArchitectureTest {
                 FRONT_END.or(named("internal\\.(singleton|job|location|placement|request|status)\\..*"));
 
         // These packages lend the application's connections, and only share their module with a lock service.
-        Predicate<JavaClass> loans = named("jdbc\\.internal\\.(loan|fence)\\..*");
+        Predicate<JavaClass> loans = named("jdbc\\.(datasource|internal\\.(loan|fence))\\..*");
 
         assertThat(usedBy(LOCK_SERVICE.and(loans.negate())).filter(above)).isEmpty();
         assertThat(usedBy(loans).filter(above).map(JavaClass::getSimpleName))
