@@ -31,7 +31,10 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Work is aborted in a network cut, after which only new connections pass. So the server never hears of the abort. */
+/**
+ * Work is aborted in a network cut, after which only new connections pass. So the server never hears of the abort. The fence is off, because
+ * it would end these sessions too, by their marks instead of their numbers.
+ */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("thorough")
 final class AbortedSessionTest {
@@ -126,7 +129,7 @@ final class AbortedSessionTest {
             return livesAtNextStart.complete(!database.ask("select pid from pg_stat_activity where pid = " + pid)
                     .isEmpty());
         }
-        try (Connection connection = TermDataSource.of(pool).getConnection()) {
+        try (Connection connection = TermDataSource.unfenced(pool).getConnection()) {
             connection.setAutoCommit(false);
             connection.createStatement().execute("create table orders (id int)");
             pid = Integer.parseInt(Query.one(connection, "select pg_backend_pid()"));

@@ -29,6 +29,8 @@ import org.springframework.integration.dsl.Pollers;
 import org.springframework.integration.jdbc.inbound.JdbcPollingChannelAdapter;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DataSourceUtils;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** The fence of an application that has no setting for it, on the pool that Boot has made. */
 @Tag("thorough")
@@ -123,14 +125,17 @@ class FenceInBootTest extends FenceFixture {
                     ? IntegrationFlow.from(
                             new JdbcPollingChannelAdapter(pool, "select 1"), adapter -> adapter.poller(poller))
                     : IntegrationFlow.fromSupplier(() -> "order", adapter -> adapter.poller(poller));
-            return flow.handle(order -> new JdbcTemplate(pool).execute((Connection connection) -> {
-                        try {
-                            return connection.createStatement().execute(BILL + " where pg_sleep(600) is not null");
-                        } catch (SQLException e) {
-                            return failure.complete(e.getSQLState());
-                        }
-                    }))
+            return flow.handle(order -> new TransactionTemplate(new DataSourceTransactionManager(pool))
+                            .executeWithoutResult(any -> sleep(DataSourceUtils.getConnection(pool))))
                     .get();
+        }
+
+        private void sleep(Connection connection) {
+            try {
+                connection.createStatement().execute(BILL + " where pg_sleep(600) is not null");
+            } catch (SQLException e) {
+                failure.complete(e.getSQLState());
+            }
         }
     }
 

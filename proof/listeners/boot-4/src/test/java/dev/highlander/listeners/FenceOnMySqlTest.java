@@ -117,6 +117,17 @@ class FenceOnMySqlTest extends FenceFixture {
         assertThat(innocent).allSatisfy(each -> assertThat(each.isValid(60)).isTrue());
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void a_read_only_transaction_keeps_its_settings(Make make) throws Exception {
+        Connection connection = next.begin(tied(newDatabase(make)));
+
+        connection.setReadOnly(true);
+        connection.createStatement().execute("set transaction isolation level serializable");
+
+        assertThat(ask(connection, "select bills from orders")).isEqualTo("0");
+    }
+
     @Test
     void a_connection_leaves_its_pool_if_a_successor_may_have_listed_it() throws Exception {
         String at = newDatabase(Make.MARIADB);

@@ -89,7 +89,11 @@ public final class Fence {
         this.check = check;
         this.clearing = new Clearing(fence, marks, term, check);
         this.pooled = sessionOf(origin.pooled);
-        this.keepsMarks = origin.seesAllBorrows && pooled != null && pooled.marks instanceof PostgresMarks;
+        this.keepsMarks = origin.seesAllBorrows
+                && pooled != null
+                && pooled.marks instanceof PostgresMarks
+                && pooled.driver.equals(
+                        Abort.driverOf(origin.handle)); // removeMarks does not look behind a tracing driver
         this.hasConnected = pooled != null;
     }
 
@@ -365,13 +369,14 @@ public final class Fence {
         DriverSocket socket = session == null ? null : session.marks.socket;
         if (session == null
                 || socket == null
-                || !isActive
                 || (isClosing && !isRemovingMarks)
                 || !KnownDriver.MARIADB.isOwn(session.driver)
-                || !session.marks.isFenced(marks.isStrict())) {
+                || (isActive && !session.marks.isFenced(marks.isStrict()))) {
             return false;
         }
-        latest = session;
+        if (isActive) {
+            latest = session;
+        }
         socket.close();
         Abort.closeQuietly(session.driver);
         return true;

@@ -36,7 +36,12 @@ public final class HandlerScope extends Scope {
             return false;
         }
 
-        /** Whether the source of the current thread's message is certain to offer it again if it is kept. */
+        /** Whether the source is certain to offer each message again that is kept. */
+        default boolean getsEachItemAgain() {
+            return true;
+        }
+
+        /** The same for the message of the current thread. */
         default boolean getsItemAgain() {
             return true;
         }
@@ -163,6 +168,11 @@ public final class HandlerScope extends Scope {
     @Override
     boolean allowsFence(boolean isStrict) {
         return owner.allowsFence(isStrict);
+    }
+
+    @Override
+    boolean getsEachItemAgain() {
+        return owner.getsEachItemAgain();
     }
 
     @Override

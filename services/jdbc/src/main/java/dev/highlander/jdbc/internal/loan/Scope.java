@@ -53,7 +53,12 @@ abstract class Scope {
         return true;
     }
 
-    /** Whether the work's item comes again if the fence makes it fail now. The default fence waits for that. Ask on the work's own thread. */
+    /** Whether each item of this work comes again if the fence makes it fail. */
+    boolean getsEachItemAgain() {
+        return true;
+    }
+
+    /** The same for the present item. Until this is true, the default fence asks before each statement, on the work's own thread. */
     boolean getsItemAgain() {
         return true;
     }

@@ -82,7 +82,7 @@ final class TiedConnection {
             return;
         }
         Fence made = new Fence(term, isStrict, origin, scope.term, () -> ensureNoSuccessor(term));
-        if (isStrict || scope.getsItemAgain()) {
+        if (isStrict || scope.getsEachItemAgain()) {
             made.activate();
         }
         fence = made;
@@ -248,7 +248,11 @@ final class TiedConnection {
 
     private void finishFence() throws SQLException {
         Fence present = fence;
-        if (present == null || Abort.hasClosed(handle)) {
+        if (present == null) {
+            return;
+        }
+        if (Abort.hasClosed(handle)) {
+            present.abandonIfClosed();
             return;
         }
         if (present.hasMarksToRemove() && calls.list().size() > 1) {

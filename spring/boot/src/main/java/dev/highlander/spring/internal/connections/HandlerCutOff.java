@@ -53,8 +53,8 @@ public final class HandlerCutOff {
     private volatile boolean refusesConnections;
     private volatile boolean isCalledOff;
 
-    /** A listener is cut off only if its broker delivers an unacknowledged message again. */
-    private volatile BooleanSupplier redelivery = () -> true;
+    /** Null for a listener, which is cut off only if its broker delivers an unacknowledged message again. */
+    private volatile @Nullable BooleanSupplier redelivery;
 
     private HandlerCutOff(@Nullable Term term, @Nullable CutOff decision, boolean keepsInterrupt) {
         this.term = term;
@@ -239,8 +239,14 @@ public final class HandlerCutOff {
         }
 
         @Override
+        public boolean getsEachItemAgain() {
+            return redelivery == null;
+        }
+
+        @Override
         public boolean getsItemAgain() {
-            return !isCalledOff && redelivery.getAsBoolean();
+            BooleanSupplier isCertain = redelivery;
+            return !isCalledOff && (isCertain == null || isCertain.getAsBoolean());
         }
 
         @Override

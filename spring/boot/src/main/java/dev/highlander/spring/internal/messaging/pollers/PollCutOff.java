@@ -78,10 +78,7 @@ final class PollCutOff {
 
     private static boolean isCurrentItemRepeated() {
         Poll poll = OF_THREAD.get();
-        return poll != null
-                && !poll.isFlowOver
-                && poll.endpoint instanceof SourcePollingChannelAdapter sender
-                && Redelivery.followsRollback(sender, poll.received);
+        return poll != null && poll.isRepeatedAfterRollback();
     }
 
     private static boolean succeeds(Runnable guard) {
@@ -199,10 +196,21 @@ final class PollCutOff {
         private final AbstractEndpoint endpoint;
         private @Nullable Message<?> received;
         private boolean isFlowOver;
+        private boolean mayHaveTakenItemForGood;
         private Optional<FileReturn> fileReturn = Optional.empty();
 
         Poll(AbstractEndpoint endpoint) {
             this.endpoint = endpoint;
+        }
+
+        /** Asked before each statement. If one of the source's own is outside the transaction, a handler's transaction can't make up for it. */
+        boolean isRepeatedAfterRollback() {
+            boolean isRepeated = !isFlowOver
+                    && !mayHaveTakenItemForGood
+                    && endpoint instanceof SourcePollingChannelAdapter sender
+                    && Redelivery.followsRollback(sender, received);
+            mayHaveTakenItemForGood |= !isRepeated && received == null;
+            return isRepeated;
         }
 
         /** Leaves the message to the next holder if that may be running and is certain to get it. Returns whether both are so. */
