@@ -45,6 +45,8 @@ class TwinDrillTest {
         drill(Stream.of(
                         // The remedies for a transaction that blocks the next term.
                         scenarios(Fault.CUT_60, Crew.ALL, Setup.FENCE, Setup.KEEPALIVES),
+                        // Only the fence can end a session in these.
+                        scenarios(Fault.CUT_60, Crew.JOBS_AND_LOOPS, Setup.PGBOUNCER, Setup.MARIADB),
                         // The standby takes over, and waits for rows of the instance that is cut off.
                         scenarios(Fault.CUT_60, Crew.JOBS, Setup.TWO_INSTANCES),
                         // This pool connects on the borrower's thread, so it is back before the node.
@@ -54,9 +56,9 @@ class TwinDrillTest {
                         // A loop that loses its key would free a connection.
                         scenarios(Fault.FORGOTTEN, Crew.JOBS, Setup.FULL_POOL),
                         scenarios(Fault.FAILOVER, Crew.JOBS, Setup.FULL_POOL),
-                        scenarios(Fault.FAILOVER, Crew.JOBS_AND_LOOPS, Setup.TLS, Setup.MARIADB),
+                        scenarios(Fault.FAILOVER, Crew.JOBS_AND_LOOPS, Setup.TLS),
+                        scenarios(Fault.FAILOVER, Crew.ALL, Setup.MARIADB),
                         scenarios(Fault.FAILOVER, Crew.ALL, setups),
-                        scenarios(Fault.CUT_30, Crew.JOBS_AND_LOOPS, Setup.MARIADB),
                         scenarios(Fault.CUT_30, Crew.ALL, Setup.MARIADB),
                         scenarios(Fault.CUT_30, Crew.ALL, setups))
                 .flatMap(group -> group));

@@ -64,8 +64,8 @@ import org.springframework.aot.hint.annotation.Reflective;
  *       {@code highlander.when-stuck=report}, the JVM lives on, but two copies may run.
  *   <li><b>Call {@link dev.highlander.Term#ensureHeld()} right before each step that two instances must not both take.</b> A frozen process
  *       can wake up after another instance has taken over, and that call then throws.
- *   <li><b>Expect a late commit.</b> An old copy's commit can arrive after the next copy has started, even if {@code ensureHeld()} has
- *       passed. {@code docs/data.md} has the remedies.
+ *   <li><b>Know the limits of the fence.</b> It ends an old copy's transactions on Postgres, MySQL and MariaDB. Elsewhere, a commit can
+ *       arrive after the next copy has started, even if {@code ensureHeld()} has passed. See {@code docs/data.md}.
  * </ul>
  *
  * <h2>How long a takeover takes</h2>
