@@ -13,10 +13,6 @@
   <name>Highlander demo</name>
   <description>An embedded Postgres, several nodes, and faults on show. Not published.</description>
 
-  <properties>
-    <selenium.version>4.38.0</selenium.version>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.highlander</groupId>

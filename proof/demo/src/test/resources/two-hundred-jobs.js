@@ -1,7 +1,7 @@
 // Answers the page's calls with "picture", which a test may change. It has only the fields of 0.8.0.
 // Node c crashed an hour ago. Since then, the balance has moved one key each minute.
 
-const ago = minutes => new Date(Date.now() - minutes * 60_000).toISOString();
+window.ago = minutes => new Date(Date.now() - minutes * 60_000).toISOString();
 
 const keys = Array.from({ length: 200 }, (unused, at) => ({
   key: `job-${at}`,

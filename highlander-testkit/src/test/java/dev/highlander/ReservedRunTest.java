@@ -163,14 +163,14 @@ class ReservedRunTest {
     }
 
     @Test
-    void a_job_does_not_count_as_at_work_while_its_run_goes_on_without_the_lock() {
+    void a_job_counts_as_at_work_while_its_run_goes_on_without_the_lock() {
         OpenSingleton singleton = start(node, Schedule.fixedDelay(ofSeconds(5)));
         assertThat(singleton.hints().signOfWork()).isPresent();
 
         away(ofMinutes(1));
 
         assertThat(singleton.state()).isEqualTo(State.RUNNING);
-        assertThat(singleton.hints().signOfWork()).isEmpty();
+        assertThat(singleton.hints().signOfWork()).isPresent();
     }
 
     /** The term outlasts the first outage, but not the second. */

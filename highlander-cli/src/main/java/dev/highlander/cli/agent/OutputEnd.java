@@ -24,6 +24,9 @@ final class OutputEnd extends OutputStream {
     @GuardedBy("this")
     private int size;
 
+    @GuardedBy("this")
+    private boolean isCut;
+
     /** {@code limit} is the number of bytes to keep. It may change. */
     OutputEnd(Start start, IntSupplier limit, Consumer<OutputEnd> whenChanged) {
         this.start = start;
@@ -50,11 +53,12 @@ final class OutputEnd extends OutputStream {
         byte[] next = fits ? end : new byte[Math.min(2 * (kept + added), max)];
         System.arraycopy(end, size - kept, next, 0, kept);
         System.arraycopy(bytes, from + length - added, next, kept, added);
+        isCut |= kept + added < size + length;
         end = next;
         size = kept + added;
     }
 
     synchronized LastOutput copy() {
-        return new LastOutput(start.node, start.token, start.began, Instant.now(), Arrays.copyOf(end, size));
+        return new LastOutput(start.node, start.token, start.began, Instant.now(), Arrays.copyOf(end, size), isCut);
     }
 }

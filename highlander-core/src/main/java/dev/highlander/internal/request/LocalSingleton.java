@@ -46,8 +46,8 @@ public interface LocalSingleton {
     /** Whether this singleton ignores requests that the lock service has not stored. */
     boolean obeysOnlyStored();
 
-    /** Whether only the holder of another key claims this one, so that it never has a standby. */
-    boolean followsAnotherKey();
+    /** The shared key whose holder alone claims this one, so that it never has a standby. */
+    Optional<Key> followedKey();
 
     /**
      * A person is moving the key. If it arrives here, the balance must not move it back. If this node {@code isTarget}, failed runs

@@ -26,7 +26,7 @@ public sealed interface MoveMessage {
      *
      * @param hindrance a sentence that says why the node would not take the key now; or empty
      * @param refuses whether the node ignores {@link Leave}
-     * @param follows see {@link LocalSingleton#followsAnotherKey}. Nodes of 0.3.0 ignore it
+     * @param follows see {@link LocalSingleton#followedKey}. Nodes of 0.3.0 ignore it
      */
     record Contends(String id, Key key, Share share, String node, String hindrance, boolean refuses, boolean follows)
             implements MoveMessage {

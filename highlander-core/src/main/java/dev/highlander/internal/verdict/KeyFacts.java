@@ -193,7 +193,11 @@ final class KeyFacts {
     }
 
     boolean isPaused() {
-        return pause.or(() -> shared.flatMap(facts -> facts.pause)).isPresent();
+        return pauseInForce().isPresent();
+    }
+
+    Optional<Standstill> pauseInForce() {
+        return pause.or(() -> shared.flatMap(facts -> facts.pause));
     }
 
     /** Whether the holder says that its child has started and is not ready yet. */

@@ -155,7 +155,7 @@ final class KeyRules {
                         && facts.claimsOfHolders().noneMatch(ClaimsMessage.Claim::isGrave),
                 facts.entries,
                 standbys,
-                facts.pause,
+                facts.pauseInForce(),
                 jobs,
                 facts.terms,
                 concerns,

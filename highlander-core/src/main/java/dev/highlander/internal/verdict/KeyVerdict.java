@@ -21,6 +21,7 @@ import java.util.Optional;
  * @param mayBeWorking whether a copy has started, and is neither stuck nor in a crash loop. Only its node can confirm that it works
  * @param entries the key's entries in the lock service, that of a running holder first
  * @param standbys empty if they are unknown
+ * @param pause the key's own, or else that of its shared key
  * @param terms the recorded terms, the latest first
  * @param changingSince since when the readings have shown a takeover, or a stop for a pause
  * @param takeover present while the key waits for the successor of a lost node

@@ -60,7 +60,7 @@ class ConfirmationMachineTest {
     }
 
     private static Answers standby(Stand stand, String... vanished) {
-        Here here = new Here("call", "1", "standby", "standby", 0, stand, "", List.of(), "", false);
+        Here here = new Here("call", "1", "standby", "standby", 0, stand, "", List.of(), "", false, "");
         return new Answers(List.of(here), List.of(vanished), List.of(), List.of(), false);
     }
 

@@ -25,7 +25,7 @@ class RollCallTest {
     private long echoesUntil = Long.MAX_VALUE;
 
     private static Here here(String node, Stand stand) {
-        return new Here("call", "id-" + node, node, node, 0, stand, "", List.of(), "", false);
+        return new Here("call", "id-" + node, node, node, 0, stand, "", List.of(), "", false, "");
     }
 
     private Answers call(List<String> connected, List<String> awaited, LongFunction<List<StandstillMessage>> nodes) {
@@ -73,7 +73,7 @@ class RollCallTest {
 
     @Test
     void the_answers_to_another_call_do_not_count() {
-        Here earlier = new Here("earlier", "id", "a", "a", 0, Stand.STILL, "", List.of(), "", false);
+        Here earlier = new Here("earlier", "id", "a", "a", 0, Stand.STILL, "", List.of(), "", false, "");
 
         assertThat(call(List.of("a"), List.of(), at -> List.of(earlier)).nodes())
                 .isEmpty();

@@ -271,7 +271,8 @@ final class SimulatedNodes {
                         trouble,
                         List.of(),
                         "",
-                        false);
+                        false,
+                        "");
                 watcher.beforeAnswer(this, roll, here);
                 say(StandstillMessage.write(here));
             } else if (((Action.Answer) action).question() instanceof ListStandstills) {

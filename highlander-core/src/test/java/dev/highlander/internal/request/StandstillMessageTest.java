@@ -44,13 +44,16 @@ class StandstillMessageTest {
         all.put("roll 9 node web-1", new Roll("9", Optional.of(new Subject(Kind.NODE, "web-1"))));
         all.put(
                 "here 9 7 web-1%3A417 web-1 3 still No. 1 web-1",
-                new Here("9", "7", "web-1:417", "web-1", 3, Stand.STILL, "No.", List.of("web-1"), "", false));
+                new Here("9", "7", "web-1:417", "web-1", 3, Stand.STILL, "No.", List.of("web-1"), "", false, ""));
         all.put(
                 "here 9 7 c c 0 still  0  copies",
-                new Here("9", "7", "c", "c", 0, Stand.STILL, "", List.of(), "", true));
+                new Here("9", "7", "c", "c", 0, Stand.STILL, "", List.of(), "", true, ""));
         all.put(
                 "here 9 7 b b 0 apart  0 Refused.",
-                new Here("9", "7", "b", "b", 0, Stand.APART, "", List.of(), "Refused.", false));
+                new Here("9", "7", "b", "b", 0, Stand.APART, "", List.of(), "Refused.", false, ""));
+        all.put(
+                "here 9 7 d d 0 free  0   billing",
+                new Here("9", "7", "d", "d", 0, Stand.FREE, "", List.of(), "", false, "billing"));
         return all;
     }
 

@@ -42,7 +42,7 @@ class StandstillVerdictTest {
     }
 
     private static Here here(String node, Stand stand, String... drains) {
-        return new Here("call", node, node, NodeNames.machineOf(node), 0, stand, "", List.of(drains), "", false);
+        return new Here("call", node, node, NodeNames.machineOf(node), 0, stand, "", List.of(drains), "", false, "");
     }
 
     private Answers answers(Here... nodes) {
@@ -95,7 +95,7 @@ class StandstillVerdictTest {
 
     @Test
     void a_node_whose_own_name_has_a_port_does_not_go_by_its_host() {
-        Here named = new Here("call", "1", WEB, WEB, 0, Stand.APART, "", List.of(), "", false);
+        Here named = new Here("call", "1", WEB, WEB, 0, Stand.APART, "", List.of(), "", false, "");
 
         assertThat(findings(Request.drain("web-1"), named).isKnown()).isFalse();
     }
@@ -177,7 +177,7 @@ class StandstillVerdictTest {
 
     @Test
     void a_node_that_does_not_obey_fails_the_request_with_its_reason() {
-        Here blind = new Here("call", "1", WEB, "web-1", 0, Stand.STILL, "Grant it.", List.of(), "", false);
+        Here blind = new Here("call", "1", WEB, "web-1", 0, Stand.STILL, "Grant it.", List.of(), "", false, "");
 
         Receipt receipt = new StandstillVerdict(findings(Request.resume(RELAY)), answers(blind), BOTH, true).receipt();
 

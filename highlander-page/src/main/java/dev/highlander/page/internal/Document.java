@@ -24,11 +24,14 @@ public final class Document {
             "cron.js",
             "api.js",
             "menu.js",
+            "dialog.js",
             "requests.js",
             "moves.js",
             "timeline.js",
             "keys.js",
+            "output.js",
             "views.js",
+            "places.js",
             "main.js");
 
     private static final String HTML = read("page.html");

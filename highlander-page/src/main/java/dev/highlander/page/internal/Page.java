@@ -3,6 +3,7 @@ package dev.highlander.page.internal;
 import dev.highlander.Receipt;
 import dev.highlander.Request;
 import dev.highlander.internal.job.record.LastOutput;
+import dev.highlander.internal.request.UnsentRequestException;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.page.internal.Picture.Permit;
@@ -37,7 +38,7 @@ public final class Page implements AutoCloseable {
         private static final String JSON = "application/json";
 
         public static Reply error(int status, String sentence) {
-            return json(status, new Refusal(sentence));
+            return json(status, new Refusal(sentence, Optional.empty()));
         }
 
         private static Reply json(int status, Record body) {
@@ -45,14 +46,26 @@ public final class Page implements AutoCloseable {
         }
     }
 
-    record Refusal(String error) {}
+    /** {@code unsent} is true if a request has failed before it could have any effect. */
+    record Refusal(String error, Optional<Boolean> unsent) {}
 
-    record Output(String node, long token, Instant began, Instant saved, String text, Optional<Failure> failure) {}
+    record Output(
+            String node,
+            long token,
+            Instant began,
+            Instant saved,
+            String text,
+            boolean cut,
+            Optional<Failure> failure) {}
 
-    record Failure(String node, long token, Instant began, String text) {
+    record Failure(String node, long token, Instant began, String text, boolean cut) {
         static Failure of(LastOutput kept) {
             return new Failure(
-                    kept.node(), kept.token(), kept.began(), new String(kept.bytes(), StandardCharsets.UTF_8));
+                    kept.node(),
+                    kept.token(),
+                    kept.began(),
+                    new String(kept.bytes(), StandardCharsets.UTF_8),
+                    kept.isCut());
         }
     }
 
@@ -105,13 +118,20 @@ public final class Page implements AutoCloseable {
                                     last.began(),
                                     last.saved(),
                                     new String(last.bytes(), StandardCharsets.UTF_8),
+                                    last.isCut(),
                                     failure)))
-                    .orElseGet(
-                            () -> Reply.error(
-                                    404,
-                                    "No output of " + name
-                                            + " is available here. For Java code, only the last exception is kept, and only on the node that ran it. Read the page or the log of that node."));
+                    .orElseGet(() ->
+                            Reply.error(404, "No output of " + name + " is available here. " + whyNoOutput(name)));
         });
+    }
+
+    private String whyNoOutput(String key) {
+        boolean isOfAgent = watch.latest()
+                .thenApply(shot -> shot.keysOfAgents().contains(Key.parse(key).normal()))
+                .getNow(false);
+        return isOfAgent
+                ? "A job with keep-output: false has none, and prints only to its agent's log. Otherwise try the page of that agent."
+                : "For Java code, only the last exception is kept, and only on the node that ran it. Read the page or the log of that node.";
     }
 
     /** Sends a request to the nodes, and answers with its receipt. Blocks until the request has had its effect, or has failed. */
@@ -177,7 +197,8 @@ public final class Page implements AutoCloseable {
         } catch (IllegalArgumentException e) {
             return Reply.error(400, String.valueOf(e.getMessage()));
         } catch (LocksUnavailableException | UnsupportedOperationException e) {
-            return Reply.error(503, String.valueOf(e.getMessage()));
+            Optional<Boolean> unsent = UnsentRequestException.hasCaused(e) ? Optional.of(true) : Optional.empty();
+            return Reply.json(503, new Refusal(String.valueOf(e.getMessage()), unsent));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return Reply.error(503, "The server shut down before the request was complete.");

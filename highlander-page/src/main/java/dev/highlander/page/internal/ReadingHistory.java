@@ -2,7 +2,6 @@ package dev.highlander.page.internal;
 
 import dev.highlander.internal.verdict.Concern;
 import dev.highlander.internal.verdict.JobFiles;
-import dev.highlander.internal.verdict.KeyState;
 import dev.highlander.internal.verdict.KeyVerdict;
 import dev.highlander.internal.verdict.NodeVerdict;
 import dev.highlander.internal.verdict.Reading;
@@ -21,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -35,6 +35,7 @@ final class ReadingHistory {
     private Verdict judged = Verdict.NONE;
     private Optional<Instant> at = Optional.empty();
     private List<KeyView> keys = List.of();
+    private Set<Key> keysOfAgents = Set.of();
     private Past past;
 
     ReadingHistory(Site site, Instant since) {
@@ -44,6 +45,11 @@ final class ReadingHistory {
 
     Verdict verdict() {
         return judged;
+    }
+
+    /** The normal forms of the keys that an agent's file has. */
+    Set<Key> keysOfAgents() {
+        return keysOfAgents;
     }
 
     /** Returns the last picture, with the reason why there is no newer one. */
@@ -70,6 +76,9 @@ final class ReadingHistory {
         seen.keySet()
                 .retainAll(judged.keys().stream().map(key -> key.key().normal()).collect(Collectors.toSet()));
         Map<Key, String> shared = sharedKeys(reading.files());
+        keysOfAgents = reading.files().jobs().stream()
+                .map(job -> Key.parse(job.key()).normal())
+                .collect(Collectors.toUnmodifiableSet());
         List<KeyView> views = new ArrayList<>();
         for (KeyVerdict key : judged.keys()) {
             SeenTerms terms = seen.computeIfAbsent(key.key().normal(), any -> new SeenTerms());
@@ -97,7 +106,7 @@ final class ReadingHistory {
 
     private static Optional<Circumstance> circumstance(
             KeyVerdict key, String node, Reading reading, boolean hadFailed) {
-        if (key.pause().isPresent() || key.state() == KeyState.PAUSED) {
+        if (key.pause().isPresent()) {
             return Optional.of(Circumstance.PAUSE);
         } else if (reading.drainOf(node).isPresent()) {
             return Optional.of(Circumstance.DRAIN);

@@ -34,11 +34,10 @@ import java.util.function.Function;
  * <p>Work does not count as running in these cases, which the holder decides when it answers:
  *
  * <ul>
- *   <li>It starts or stops.
+ *   <li>It starts or stops, unless a job's run is still open, as during a drain.
  *   <li>It or a child in its tree is stuck, or has failed twice in the last five minutes.
  *   <li>A child in its tree is being restarted. A child that is meant to stay stopped causes no downtime.
  *   <li>An annotated listener or {@code Lifecycle} bean reports that it is not running, or the listener does not receive.
- *   <li>A job's run goes on without its lock, because no further run can begin.
  * </ul>
  *
  * <p>Work that is still connecting after its start has returned counts as running. With {@code expectProgress}, work counts only from its

@@ -6,6 +6,7 @@ import dev.highlander.internal.verdict.NamespaceReader;
 import dev.highlander.internal.verdict.Reading;
 import dev.highlander.internal.verdict.Verdict;
 import dev.highlander.lock.JobRecords;
+import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory.Entry;
 import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.page.internal.Picture.Site;
@@ -53,7 +54,7 @@ final class Watch implements AutoCloseable {
 
     /** A picture, and the JSON of its overview. All viewers share these bytes. */
     @SuppressWarnings("ArrayRecordComponent") // nobody compares or changes it
-    record Shot(Picture picture, Verdict verdict, byte[] overview) {}
+    record Shot(Picture picture, Verdict verdict, Set<Key> keysOfAgents, byte[] overview) {}
 
     /**
      * The pauses between readings.
@@ -99,7 +100,11 @@ final class Watch implements AutoCloseable {
             do {
                 Picture picture = readings.next(known);
                 known = picture.error().orElse("");
-                publish(new Shot(picture, readings.history.verdict(), Json.bytes(picture.limitedTo(MAX_ENTRIES))));
+                publish(new Shot(
+                        picture,
+                        readings.history.verdict(),
+                        readings.history.keysOfAgents(),
+                        Json.bytes(picture.limitedTo(MAX_ENTRIES))));
             } while (awaitNext());
         } catch (InterruptedException e) {
             // The watch is closed.

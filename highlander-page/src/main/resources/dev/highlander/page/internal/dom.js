@@ -10,9 +10,16 @@ function visible(text) {
   return String(text).replace(HIDDEN, mark => '\\u' + mark.charCodeAt(0).toString(16).padStart(4, '0'));
 }
 
-// Drops colors and cursor movements. Of a line that was redrawn, such as a progress bar, the last version stays.
+// Drops colors and cursor movements.
 function terminalText(text) {
-  return text.replace(ESCAPE_SEQUENCES, '').split('\n').map(line => line.split('\r').findLast(part => part) ?? '').join('\n');
+  return text.replace(ESCAPE_SEQUENCES, '').split('\n').map(withoutRedrawing).join('\n');
+}
+
+// Of a line that was redrawn, such as a progress bar, the last version stays. A version with other words stays too, because it may be an error.
+function withoutRedrawing(line) {
+  const versions = line.split('\r').filter(version => version.trim());
+  const wordsOf = version => version?.replace(/\P{L}/gu, '');
+  return versions.filter((version, at) => wordsOf(version) !== wordsOf(versions[at + 1])).join('\n');
 }
 
 // The policy forbids the attribute "style", but not the property.
@@ -41,9 +48,21 @@ function h(selector, ...children) {
 // Changes the children of "parent" in place, so that the focus, a selection and a screen reader keep their places.
 // An element with "data-id" is reused only for the same id.
 function show(parent, ...children) {
-  const focused = document.activeElement;
+  const place = placeOfFocus();
   morphChildren(parent, h('div', children));
-  if (focused !== document.activeElement) focused?.focus({ preventScroll: true }); // an element loses the focus when it moves
+  if (place[0] !== document.activeElement) focusNear(place); // an element loses the focus when it moves, or is replaced
+}
+
+// The element that has the focus, and then those around it.
+function placeOfFocus() {
+  const place = [];
+  for (let element = document.activeElement; element; element = element.parentElement) place.push(element);
+  return place;
+}
+
+function focusNear([focused, ...around]) {
+  const nearest = () => around.filter(element => element.isConnected).map(element => element.querySelector('button, a[href]')).find(Boolean);
+  (focused?.isConnected ? focused : nearest())?.focus({ preventScroll: true });
 }
 
 function morphChildren(parent, model) {

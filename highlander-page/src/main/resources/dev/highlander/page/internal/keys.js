@@ -102,7 +102,7 @@ function keyCard(rows, groups) {
         group => Object.assign(state, { group, selected: group === 'selected' ? state.selected : null, rows: ROWS_AT_ONCE })))),
     shownRows.length > 0 && table('list.keys', 'Singletons and jobs', columns,
       shownRows.map(row => ({ ...row, cells: keyCells(row).slice(0, columns.length) })), headerOf),
-    !shownRows.length && h('p.remark', state.picture.keys.length ? 'Nothing matches the filter.'
+    !shownRows.length && h('p.remark', state.picture.keys.length ? 'Nothing matches the filter.' : !isWhole() ? 'The singletons and jobs are not known.'
       : `No node holds or wants a key in the namespace ${state.picture.site.namespace}. Check that the nodes use this lock service and namespace.`),
     rows.length > state.rows && more(`Show more (${state.rows} of ${rows.length.toLocaleString('en')})`, () => { state.rows += 100; }));
 }
@@ -110,10 +110,12 @@ function keyCard(rows, groups) {
 function keyCells(row) {
   const { key, job } = row;
   const actions = [...(job ? jobButtons(key, job) : []), ...keyButtons(key)];
+  const failure = ['failed', 'failing', 'ended'].includes(row.state) && linkToFailure(key, job);
   return [
     h('div.name', h('a', { href: linkTo(key.key) }, h('bdi', key.key), job && job.name !== key.key && [' / ', h('bdi', job.name)]),
       below(job ? scheduleOf(job) || 'job' : isSharedKey(key) ? 'keeps its jobs on one machine' : 'singleton')),
-    stateBadge(row),
+    h('div', failure ? h('a.state', { href: failure }, stateBadge(row)) : stateBadge(row),
+      hasSharedPause(key) && below('with ', keyLink(key.pause.name))),
     key.holder && h('div', nodeName(key.holder.node), key.holder.since && below('since ', clock(heldSince(key)))),
     standbys(key),
     job && lastRunOf(key, job),
@@ -129,7 +131,7 @@ function standbys(key) {
 
 function lastRunOf(key, job) {
   const run = lastRun(job);
-  if (!run) return faint('never');
+  if (!run) return faint(isWhole() ? 'never' : 'not known');
   const [outcome, tone] = outcomeOf(job, run);
   return h('div',
     h('a.outcome.' + tone, { href: linkTo(key.key, job, run) }, outcome),
@@ -146,10 +148,10 @@ function nextRunOf(key, job) {
 }
 
 function keyButtons(key) {
-  const up = state.picture.nodes.filter(node => node.state === 'up' && !node.drain).map(node => node.name);
-  const targets = (key.standbys ?? up).filter(node => node !== key.holder?.node);
+  const targets = (key.standbys ?? workingNodes()).filter(node => node !== key.holder?.node);
   return [
     key.holder && targets.length > 0 && !isInGroup(key) && actionButton({ action: 'move', name: key.key }, targets),
-    actionButton({ action: key.pause ? 'resume' : 'pause', name: key.key }),
+    hasSharedPause(key) && actionButton({ action: 'resume', name: key.pause.name }, undefined, true),
+    actionButton({ action: key.pause && !hasSharedPause(key) ? 'resume' : 'pause', name: key.key }),
   ];
 }

@@ -1,9 +1,10 @@
-// Keeps the page current, and follows its address.
+// Keeps the page current.
 
 const state = {
   route: {}, // the key, job and run in the address
   picture: null, // the last answer of api/state
   pictureOf: undefined, // the key that this answer is about
+  receivedAt: 0, // when that answer came
   failure: null, // why the last call failed
   output: null,
   filter: '',
@@ -21,7 +22,14 @@ const state = {
 const STALE_AFTER = 30 * SECOND;
 const DELAYED_AFTER = 10 * SECOND;
 
-const isDelayed = () => now() - Date.parse(state.picture.at) > DELAYED_AFTER;
+const ageOfPicture = (time = now()) => time - Date.parse(state.picture.at);
+const isDelayed = () => ageOfPicture() > DELAYED_AFTER;
+
+// The answer about all keys also serves a key's view, until that has its own.
+const hasPicture = () => Boolean(state.picture) && [undefined, state.route.key].includes(state.pictureOf);
+
+// Only a whole reading proves that something does not exist.
+const isWhole = () => Boolean(state.picture.at) && !state.picture.concerns.some(concern => concern.code === 'STATUS_INCOMPLETE');
 
 function liveness() {
   if (alarm()) return ['Not live', 'bad'];
@@ -32,12 +40,13 @@ function liveness() {
 // Says why the page is not live. The sentence stays the same during one outage, because screen readers read each change.
 function alarm() {
   const { picture, failure } = state;
-  const shown = picture?.at ? ` The page shows the state of ${clock(picture.at)}, and keeps trying.` : ' The page keeps trying.';
+  const shown = hasPicture() && picture.at ? ` The page shows the state of ${clock(picture.at)}, and keeps trying.` : ' The page keeps trying.';
   if (failure) return ['No connection.', failure + shown];
   // The concerns of a picture already have the error.
   const effect = picture?.at && 'If the nodes have lost it too, singletons stop and no run begins. They resume by themselves after it is back.';
   if (picture?.error) return ['The lock service is unavailable.', (effect || picture.error) + shown];
-  return picture && now() - Date.parse(picture.at) > STALE_AFTER ? ['The lock service does not answer.', shown.trim()] : null;
+  // An answer also ages while the tab is hidden or the computer sleeps, which is no fault of the lock service.
+  return picture && ageOfPicture(state.receivedAt) > STALE_AFTER ? ['The lock service does not answer.', shown.trim()] : null;
 }
 
 function render() {
@@ -49,7 +58,7 @@ function render() {
       picture?.site.control === 'off' && h('span.faint', { title: picture.site.controlHint }, 'Read-only'),
       token.value && h('button', { type: 'button', do: forgetToken }, 'Sign out'),
       badge(liveness())));
-  if (!picture || (!route.key && state.pictureOf)) {
+  if (!hasPicture()) {
     show(byId('view'), h('h1.verdict.plain', trouble ? 'Status unknown' : 'Reading the lock service'));
     return;
   }
@@ -58,17 +67,17 @@ function render() {
     `Times are in ${Intl.DateTimeFormat().resolvedOptions().timeZone}. `, picture.site.control === 'off' && picture.site.controlHint));
   document.title = `${visible(route.key ?? verdict().headline)} · ${visible(picture.site.namespace)} · Highlander`;
   show(byId('spoken'), !route.key && verdict().headline);
+  if (arrive?.()) arrive = null;
 }
 
 function forgetToken() {
   token.set(null);
-  state.output = null;
+  forgetOutput();
   render();
 }
 
 let timer;
 let polls = 0;
-let lastOverview;
 
 async function poll() {
   clearTimeout(timer);
@@ -78,50 +87,14 @@ async function poll() {
   if (own !== polls) return;
   state.failure = body.site ? null : body.error;
   if (body.site) {
-    const isFirst = !state.picture;
-    Object.assign(state, { picture: body, pictureOf: key });
-    lastOverview = key ? lastOverview : body;
-    if (isFirst) loadOutput(false);
+    Object.assign(state, { picture: body, pictureOf: key, receivedAt: now() });
+    keepOutputCurrent();
   }
   // A large answer is fetched less often, and a hidden tab fetches nothing.
   timer = setTimeout(() => document.hidden || poll(), Math.max(SECOND, size / 250));
   render();
 }
 
-// "isAsked" says whether the viewer has pressed the button. Otherwise the page must not ask for the token.
-async function loadOutput(isAsked) {
-  const { route, picture: { site, keys } } = state;
-  const isShown = route.run || keys.find(key => key.key === route.key)?.jobs.length === 0;
-  if (!isShown || site.output === 'off') return;
-  if (site.output === 'token' && !token.value) {
-    if (isAsked) askForToken(() => loadOutput(true));
-    return;
-  }
-  state.output = { isLoading: true };
-  render();
-  const { status, body } = await call('output?' + new URLSearchParams({ name: route.key, job: route.job ?? route.key }), { withToken: true });
-  if (route !== state.route) return;
-  const readable = output => output && { ...output, text: terminalText(output.text) };
-  state.output = body.error ? body : { ...readable(body), failure: readable(body.failure) };
-  if (isTokenRefused(status, body)) {
-    forgetToken();
-    if (isAsked) askForToken(() => loadOutput(true), body.error);
-  }
-  render();
-}
-
-function follow() {
-  const before = state.route;
-  Object.assign(state, { route: Object.fromEntries(new URLSearchParams(location.hash.slice(1))), output: null, menu: null });
-  const isOtherView = before.key !== state.route.key;
-  if (isOtherView && lastOverview) Object.assign(state, { picture: lastOverview, pictureOf: undefined });
-  render();
-  if (isOtherView && state.picture) byId('title')?.focus();
-  if (state.picture) loadOutput(false);
-  poll();
-}
-
-addEventListener('hashchange', follow);
 setInterval(() => document.hidden || render(), 5 * SECOND); // a call may hang
 document.addEventListener('visibilitychange', () => document.hidden || poll());
 follow();

@@ -1,6 +1,8 @@
 // Lists why keys have moved. A crash moves many keys, and the balance moves as many back, so moves with one cause share a row.
 
-const SAME_EVENT_WITHIN = 30 * SECOND;
+// After a failure, each key has its own wait. The keys of a drain move at once, so a later move has had a request or a reason of its own.
+const SAME_FAILURE_WITHIN = 30 * SECOND;
+const SAME_HANDOVER_WITHIN = 2 * SECOND;
 const LONG_GAP = 5 * SECOND;
 
 function moves(keys) {
@@ -9,7 +11,7 @@ function moves(keys) {
     table('list.moves', 'Latest moves', ['Time', 'Keys', 'From', 'To', 'Downtime', 'Cause'], rows.map(rowOfEvent)), remarkOnDowntime()];
 }
 
-// An event is a list of moves that have left one node for one cause, each soon after the other. The latest come first.
+// An event is a list of moves of different keys that have left one node for one cause, each soon after the other. The latest come first.
 function eventsOf(keys) {
   const all = keys
     .flatMap(key => key.terms.slice(1)
@@ -22,7 +24,7 @@ function eventsOf(keys) {
   for (const move of all) {
     // The ledger has one reason for a pause, a drain and a handover, so only their texts tell them apart.
     const id = `${causeOf(move)} ${move.term.reason && endOf(move.term)} ${move.term.node}`;
-    if (!earliest.has(id) || earliest.get(id).at(-1).time - move.time > SAME_EVENT_WITHIN) {
+    if (!earliest.has(id) || !belongsTo(earliest.get(id), move)) {
       events.push([]);
       earliest.set(id, events.at(-1));
     }
@@ -30,6 +32,11 @@ function eventsOf(keys) {
   }
   return events;
 }
+
+const belongsTo = (event, move) => !event.some(each => each.key === move.key)
+  && event.at(-1).time - move.time <= (isFailure(move) ? SAME_FAILURE_WITHIN : SAME_HANDOVER_WITHIN);
+
+const isFailure = move => ['lost', 'node_gone', 'outage', 'long gap'].includes(causeOf(move));
 
 const gapOf = ({ term, time }) => (term.precision === 'at_latest' ? Infinity : term.ended ? time - Date.parse(term.ended) : 0);
 
@@ -41,7 +48,7 @@ function latestOfEachCause(events) {
   const numbers = new Map();
   return events.filter(([move]) => {
     numbers.set(causeOf(move), (numbers.get(causeOf(move)) ?? 0) + 1);
-    return numbers.get(causeOf(move)) <= (['lost', 'node_gone', 'outage', 'long gap'].includes(causeOf(move)) ? 8 : 3);
+    return numbers.get(causeOf(move)) <= (isFailure(move) ? 8 : 3);
   });
 }
 

@@ -16,24 +16,30 @@ const ACTIONS = {
 const isFramedByOtherSite = attempt(() => top.location.origin) !== location.origin;
 const mayControl = () => state.picture.site.control !== 'off' && !isFramedByOtherSite;
 
-// "request" is {action, name, job}; "targets" are the nodes that a key can move to.
-function actionButton(request, targets) {
+// "request" is {action, name, job}; "targets" are the nodes that a key can move to. A button for another key than that of its row "namesSubject".
+function actionButton(request, targets, namesSubject) {
   const subject = request.job && request.job !== request.name ? `${request.name}/${request.job}` : request.name;
   const [label] = ACTIONS[request.action];
   return mayControl() && h('button', {
     type: 'button',
-    'data-id': label,
+    'data-id': `${label} ${subject}`,
     'aria-label': `${label}: ${subject}`,
     do: () => confirmRequest(request, subject, targets),
-  }, label);
+  }, label, namesSubject && [' ', h('bdi', subject)]);
 }
 
-// Replaces the commands in a remedy by their buttons. A command whose name needs quotes stays text.
+// Replaces the commands in a remedy by their buttons, and that for the output by a link. A command whose name needs quotes stays text.
 function withButtons(remedy) {
   return remedy.split(/("highlander [^"]*")/).map(part => {
     const [, action, name, job] = part.match(/^"highlander (start|stop|acknowledge|pause|resume|undrain) ([\w.:@/-]+)(?: --job ([\w.:@/-]+))?"$/) ?? [];
-    return (action && actionButton({ action, name, job })) || part;
+    return (action && actionButton({ action, name, job })) || linkInsteadOfLogs(part) || part;
   });
+}
+
+function linkInsteadOfLogs(command) {
+  const key = state.picture.keys.find(each => command === `"highlander logs ${each.key} --failed"`);
+  const href = key && state.picture.site.output !== 'off' && linkToFailure(key, key.jobs[0]);
+  return href && h('a.button', { href, 'aria-label': `Show output: ${key.key}` }, 'Show output');
 }
 
 // A run may go on without its lock, so a stop needs no holder.
@@ -45,12 +51,15 @@ function jobButtons(key, job) {
   return [key.holder && button('start'), isRunning && button('stop'), hasFailed && state.picture.history.storesRuns && button('acknowledge')];
 }
 
+const workingNodes = () => state.picture.nodes.filter(node => node.state === 'up' && !node.drain).map(node => node.name);
+const stopsAllWork = ({ action, name }) => action === 'drain' && workingNodes().every(node => node === name);
+
 function confirmRequest(request, subject, targets, error) {
   closeMenu();
   const [label, effect] = ACTIONS[request.action];
   ask({
     title: [label, ': ', h('bdi', subject)],
-    fields: [h('p', effect), targets && h('label', 'To the node',
+    fields: [h('p', effect), stopsAllWork(request) && h('p.error', 'No other node is up and free of a drain, so all work will stop.'), targets && h('label', 'To the node',
       h('select', { name: 'to' }, targets.map(node => h('option', { selected: node === request.to }, node))))],
     needsToken: state.picture.site.control === 'token' && !token.value,
     error,
@@ -59,35 +68,13 @@ function confirmRequest(request, subject, targets, error) {
   });
 }
 
-function askForToken(then, error) {
-  ask({ title: 'Enter the password', fields: [], needsToken: true, error, label: 'Show output', then });
-}
-
-function ask({ title, fields, needsToken, error, label, then }) {
-  const dialog = byId('dialog');
-  const form = h('form',
-    h('h2', { id: 'question' }, title),
-    fields,
-    error && h('p.error', { role: 'alert' }, error),
-    needsToken && h('label', 'Password', h('input', { name: 'token', type: 'password', required: true, pattern: '[ -~]+', autocomplete: 'off' }),
-      below('It is in the file that --token-file names. This tab remembers it.')),
-    h('div.buttons', h('button', { type: 'button', do: () => dialog.close() }, 'Cancel'), h('button.primary', { type: 'submit' }, label)));
-  form.onsubmit = event => {
-    event.preventDefault();
-    if (needsToken) token.set(form.token.value.trim());
-    dialog.close();
-    then(form);
-  };
-  dialog.replaceChildren(form);
-  dialog.showModal();
-}
-
 const RECEIPTS = { done: ['Done', 'good'], late: ['Not confirmed', 'warn'], not_done: ['Not done', 'bad'], unknown_name: ['Not done', 'bad'] };
+const SUCCESS_SHOWN_FOR = 8 * SECOND;
 let answers = [];
 let sent = 0;
 
 async function send(request, subject, targets) {
-  const answer = { id: ++sent, title: `${ACTIONS[request.action][0]}: ${subject}`, verdict: ['Sent', 'busy'], lines: ['Waiting for the nodes.'] };
+  const answer = { id: ++sent, title: `${ACTIONS[request.action][0]}: ${subject}`, verdict: ['Sent', 'busy'], lines: ['Waiting for the nodes.'], origin: placeOfFocus() };
   answers = [...answers.filter(each => each.verdict !== RECEIPTS.done), answer];
   showAnswers();
   const { status, body } = await post(request);
@@ -97,7 +84,8 @@ async function send(request, subject, targets) {
     confirmRequest(request, subject, targets, body.error);
   } else if (body.outcome) {
     Object.assign(answer, { verdict: RECEIPTS[body.outcome], lines: [body.message, ...body.warnings] });
-  } else if (status >= 400 && status < 500) {
+    if (body.outcome === 'done' && !body.warnings.length) setTimeout(() => dismiss(answer), SUCCESS_SHOWN_FOR);
+  } else if (body.unsent || (status >= 400 && status < 500)) {
     Object.assign(answer, { verdict: RECEIPTS.not_done, lines: [body.error] });
   } else {
     Object.assign(answer, { verdict: RECEIPTS.late, lines: [body.error, 'The request may have worked, so check the state before you repeat it.'] });
@@ -107,6 +95,7 @@ async function send(request, subject, targets) {
 }
 
 function dismiss(answer) {
+  if (document.activeElement.closest('.answer')?.dataset.id === String(answer.id)) focusNear(answer.origin);
   answers = answers.filter(each => each !== answer);
   showAnswers();
 }

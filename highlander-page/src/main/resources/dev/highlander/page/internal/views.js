@@ -2,7 +2,7 @@
 
 // The server's verdict counts only while it is current. A node of 0.3.0 sends none.
 function verdict() {
-  const isCurrent = state.picture.verdict && (!alarm() || (state.picture.error && !state.failure));
+  const isCurrent = state.picture.verdict && !state.failure && (state.picture.error || ageOfPicture() <= STALE_AFTER);
   return isCurrent ? state.picture : { verdict: 'unknown', headline: 'Status unknown' };
 }
 
@@ -13,7 +13,7 @@ function overview() {
   return [
     h('section.card.summary', { 'data-id': 'summary', 'aria-labelledby': 'title' },
       h('div.heading', h('h1.verdict.' + TONES[verdict().verdict], { id: 'title', tabindex: -1 }, verdict().headline),
-        h('p.totals', [
+        h('p.totals', !state.picture.at ? 'Singletons, jobs and nodes are not known.' : [
           [keys.filter(key => !key.jobs.length && !isSharedKey(key)).length, 'singleton'],
           [keys.reduce((sum, key) => sum + key.jobs.length, 0), 'job'],
           [nodes.filter(node => node.state === 'up').length, 'node'],
@@ -41,7 +41,7 @@ const standstill = (verb, { asker, since, lasting }, caveat) =>
 
 function nodeCard(nodes, keys) {
   return h('section.card', { 'aria-labelledby': 'nodes' }, h('div.heading', h('h2', { id: 'nodes' }, 'Nodes')),
-    !nodes.length && h('p.remark', 'No node is known.'),
+    !nodes.length && h('p.remark', isWhole() ? 'No node is known.' : 'The nodes are not known.'),
     h('ul.nodes', nodes.map(({ name, state: presence, drain }) => {
       const held = keys.filter(key => key.holder?.node === name).map(key => key.key);
       return h('li', { 'data-id': name },
@@ -56,7 +56,11 @@ function keyView() {
   const key = state.picture.keys.find(each => each.key === state.route.key);
   const back = h('p.back', { 'data-id': 'back' }, h('a', { href: '#' }, '← All singletons and jobs'));
   const title = h('h1', { id: 'title', tabindex: -1 }, h('bdi', state.route.key));
-  if (!key) return [back, h('section.card', h('div.heading', title), h('p.remark', 'No node holds or wants this key, and no run of it is known.'))];
+  if (!key) {
+    const remark = isWhole() ? 'No node holds or wants this key, and no run of it is known.' : 'The state of this key is not known.';
+    return [back, h('section.card', h('div.heading', title), h('p.remark', remark))];
+  }
+  const lacksRun = state.route.job && state.pictureOf && isWhole() && !runInAddress(key);
   const subject = key.jobs.length === 1 ? rowsOf([key])[0] : key;
   const facts = [
     ['Node', key.holder ? nodeName(key.holder.node) : faint('none')],
@@ -65,14 +69,15 @@ function keyView() {
     ['Moves with', isInGroup(key) && keyLink(key.sameMachine)],
     ['Address', key.holder?.address && h('bdi', key.holder.address)],
     ['Fencing token', key.holder?.token],
-    ['Pause', key.pause && standstill('Paused', key.pause,
-      'The pause survives a restart of all nodes only if they save the state of jobs.')],
+    ['Pause', key.pause && [hasSharedPause(key) && ['Its shared key ', keyLink(key.pause.name), ' was '],
+      standstill(hasSharedPause(key) ? 'paused' : 'Paused', key.pause, 'The pause survives a restart of all nodes only if they save the state of jobs.')]],
   ];
   return [
     back,
     h('section.card.summary', { 'data-id': 'key', 'aria-labelledby': 'title' },
       h('div.heading', h('div.line', title, stateBadge(subject), faint(STATES[subject.state]?.[0])), h('div.buttons', keyButtons(key))),
       factList(facts),
+      lacksRun && h('p.remark.error', 'The run of this link is no longer in the history, which keeps only the latest runs.'),
       concernList(state.picture.concerns.filter(({ keys }) => !keys.length || keys.includes(key.key)).map(each => ({ ...each, keys: [] })))),
     key.jobs.map(job => jobCard(key, job)),
     !key.jobs.length && !isSharedKey(key) && h('section.card', { 'data-id': 'output' }, h('div.heading', h('h2', 'Output')), h('div.opened', outputOf(key))),
@@ -103,10 +108,6 @@ const roughClock = (time, precision) => ({ exact: '', last_seen: 'after ', at_la
 
 const factList = facts => h('dl.facts', facts.filter(([, value]) => value).map(([name, value]) => h('div', h('dt', name), h('dd', value))));
 
-// The words of a stop are part of the stored format.
-const hasFailedOrWasStopped = run => ['failed', 'timed_out'].includes(run.outcome)
-  || (run.outcome === 'lost' && run.detail?.startsWith('it was told to stop by '));
-
 function jobCard(key, job) {
   const failure = job.runs.find(hasFailedOrWasStopped);
   return h('section.card', { 'data-id': 'job ' + job.name },
@@ -114,12 +115,12 @@ function jobCard(key, job) {
     factList([
       ['Schedule', scheduleOf(job)],
       ['Next run', nextRunOf(key, job)],
-      ['Last success', job.lastSuccess ? clock(job.lastSuccess) : 'none'],
+      ['Last success', job.lastSuccess ? clock(job.lastSuccess) : isWhole() ? 'none' : 'not known'],
       ['Last failure', failure && clock(timeOfRun(failure))],
     ]),
-    !job.runs.length && h('p.remark', 'The job has not run yet.'),
+    !job.runs.length && h('p.remark', isWhole() ? 'The job has not run yet.' : 'Its runs are not known.'),
     h('ul.runs', job.runs.map(run => {
-      const isOpen = state.route.job === job.name && state.route.run === idOfRun(run);
+      const isOpen = run === runInAddress(key);
       return h('li', { 'data-id': idOfRun(run) },
         h('a.line', { href: isOpen ? linkTo(key.key) : linkTo(key.key, job, run), 'aria-expanded': String(isOpen) },
           badge(outcomeOf(job, run)), h('span.whole', clock(timeOfRun(run))), nodeName(run.node), faint(h('bdi', remarksOn(run)))),
@@ -132,39 +133,4 @@ function jobCard(key, job) {
           ]),
           run.began ? outputOf(key, job, run) : h('p.faint', 'This run never started, so it has no output.')));
     })));
-}
-
-// The history has a gap after an old failure, so a run's end counts too.
-const ownerOf = (output, job) => job?.runs.find(run => run.token === output.token
-  && Date.parse(run.began) <= Date.parse(output.began) && (!run.ended || Date.parse(output.began) <= Date.parse(run.ended)));
-
-const printed = (output, label, origin, button) => [
-  h('div.line', button, faint(origin, h('bdi', output.node), ` at ${clock(output.began)}.`)),
-  output.text ? h('pre', { tabindex: 0, role: 'region', 'aria-label': label }, output.text) : h('p.faint', 'The output is empty.'),
-];
-
-// Only the latest output of a key and that of its last failure are kept. Neither must pass for that of another run.
-function outputOf(key, job, run) {
-  const { site } = state.picture;
-  const { output } = state;
-  const load = label => h('button', { type: 'button', 'data-id': 'load', do: () => loadOutput(true) }, label);
-  if (site.output === 'off') return h('p.faint', 'Output is switched off. ', site.outputHint);
-  if (!output) return h('div.line', load('Show output'), site.output === 'token' && faint('Output needs the password.'));
-  if (output.isLoading) return h('div.line', load('Refresh'), faint('Reading the output.'));
-  if (output.error) return h('div.line', load('Refresh'), faint(output.error));
-  const { failure } = output;
-  if (run && failure && ownerOf(failure, job) === run) return printed(failure, 'Output', 'From ', load('Refresh'));
-  const owner = ownerOf(output, job);
-  if (run && owner !== run && Date.parse(output.began) < Date.parse(run.began)) {
-    return h('div.line', load('Refresh'), faint('No output of this run is available here. Read the page or the log of ', h('bdi', run.node), '.'));
-  }
-  if (run && owner !== run) {
-    const time = clock(output.began);
-    return h('div.line', load('Refresh'),
-      faint('No output of this run is kept. The latest is that of ', owner ? h('a', { href: linkTo(key.key, job, owner) }, time) : time, '.'));
-  }
-  return [
-    printed(output, 'Output', 'From ', load('Refresh')),
-    !run && failure && failure.began !== output.began && printed(failure, 'Output of the last failure', 'The last failure, started on '),
-  ];
 }

@@ -92,9 +92,20 @@ function linkTo(key, job, run) {
   return '#' + new URLSearchParams(run ? { key, job: job.name, run: idOfRun(run) } : { key });
 }
 
+// The words of a stop are part of the stored format.
+const hasFailedOrWasStopped = run => ['failed', 'timed_out'].includes(run.outcome)
+  || (run.outcome === 'lost' && run.detail?.startsWith('it was told to stop by '));
+
+// A link to the output of the last failure. A singleton has no runs, so any value of "run" leads to its output.
+function linkToFailure(key, job) {
+  const run = job?.runs.find(hasFailedOrWasStopped);
+  return job ? run && linkTo(key.key, job, run) : '#' + new URLSearchParams({ key: key.key, run: 'last' });
+}
+
 const isSharedKey = key => key.sameMachine === key.key;
 // Such a key moves only with its shared key.
 const isInGroup = key => Boolean(key.sameMachine) && !isSharedKey(key);
+const hasSharedPause = key => isInGroup(key) && Boolean(key.pause) && key.pause.name !== key.key;
 
 const keyLink = key => h('a', { href: linkTo(key) }, h('bdi', key));
 

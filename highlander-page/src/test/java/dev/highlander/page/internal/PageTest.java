@@ -147,7 +147,7 @@ class PageTest {
         @Override
         public Optional<LastOutput> output(Key key, String job) {
             return Optional.of(
-                    new LastOutput("a", 1, Instant.EPOCH, Instant.EPOCH, ODD.getBytes(StandardCharsets.UTF_8)));
+                    new LastOutput("a", 1, Instant.EPOCH, Instant.EPOCH, ODD.getBytes(StandardCharsets.UTF_8), false));
         }
 
         @Override

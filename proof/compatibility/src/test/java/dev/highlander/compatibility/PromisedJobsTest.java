@@ -240,7 +240,7 @@ class PromisedJobsTest {
     }
 
     private static void storeOutput(Locks locks) {
-        LastOutput output = new LastOutput("node a", 7, TICK, TICK.plusSeconds(9), "a line\n".getBytes(UTF_8));
+        LastOutput output = new LastOutput("node a", 7, TICK, TICK.plusSeconds(9), "a line\n".getBytes(UTF_8), false);
         Optional<LastOutput> read = Awaitility.await()
                 .atMost(Duration.ofMinutes(2))
                 .ignoreExceptions() // until the node has connected

@@ -31,7 +31,7 @@ import org.openqa.selenium.logging.LogEntry;
 import org.openqa.selenium.logging.LogType;
 
 /** A headless Chromium. Each method waits for what it needs, because the page changes every second. */
-final class Browser implements AutoCloseable {
+public final class Browser implements AutoCloseable {
     /** The words that start the packaged {@code highlander}. */
     static final List<String> LAUNCHER = List.of(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -46,7 +46,7 @@ final class Browser implements AutoCloseable {
     private final ChromeDriver driver;
 
     /** Skips the test if there is no browser. */
-    Browser() {
+    public Browser() {
         Optional<Path> program = Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
                 .map(folder -> Path.of(folder, "chromedriver"))
                 .filter(Files::isExecutable)
@@ -68,7 +68,7 @@ final class Browser implements AutoCloseable {
     }
 
     /** Opens an address in a light desktop window that knows no token. */
-    void open(URI address) {
+    public void open(URI address) {
         driver.switchTo().defaultContent();
         if (String.valueOf(driver.getCurrentUrl()).startsWith("http")) {
             run("sessionStorage.clear()");
@@ -83,9 +83,13 @@ final class Browser implements AutoCloseable {
     }
 
     void emulate(int width, String scheme) {
+        emulate(width, 1000, scheme);
+    }
+
+    void emulate(int width, int height, String scheme) {
         driver.executeCdpCommand(
                 "Emulation.setDeviceMetricsOverride",
-                Map.of("width", width, "height", 1000, "deviceScaleFactor", 1, "mobile", false));
+                Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
         driver.executeCdpCommand(
                 "Emulation.setEmulatedMedia",
                 Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", scheme))));
@@ -125,15 +129,19 @@ final class Browser implements AutoCloseable {
                 .ignoreExceptionsInstanceOf(WebDriverException.class);
     }
 
-    String awaitText(String selector, String... parts) {
+    public String awaitText(String selector, String... parts) {
         return patiently().until(() -> text(selector), text -> Stream.of(parts).allMatch(text::contains));
+    }
+
+    void awaitTrue(String expression, Object... arguments) {
+        patiently().until(() -> run("return " + expression, arguments), "true"::equals);
     }
 
     void awaitNone(String selector) {
         patiently().until(() -> count(selector), number -> number == 0);
     }
 
-    void click(String selector) {
+    public void click(String selector) {
         patiently().untilAsserted(() -> {
             WebElement element = driver.findElement(By.cssSelector(selector));
             driver.executeScript("arguments[0].scrollIntoView({block: 'start'})", element);
@@ -175,7 +183,7 @@ final class Browser implements AutoCloseable {
     }
 
     /** Returns the errors of scripts and the violations of the page's policy since the last call. */
-    List<String> errors() {
+    public List<String> errors() {
         return driver.manage().logs().get(LogType.BROWSER).getAll().stream()
                 .map(LogEntry::getMessage)
                 .filter(message -> !message.contains("Failed to load resource"))

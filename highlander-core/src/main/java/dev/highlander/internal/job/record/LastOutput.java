@@ -19,9 +19,10 @@ import java.util.Optional;
  *
  * @param token the token of the start's term
  * @param saved when the agent took this copy
+ * @param isCut whether earlier output of this start was dropped
  */
 @SuppressWarnings("ArrayRecordComponent") // nobody compares or changes it
-public record LastOutput(String node, long token, Instant began, Instant saved, byte[] bytes) {
+public record LastOutput(String node, long token, Instant began, Instant saved, byte[] bytes, boolean isCut) {
     private static final int MAX_TRACE_LENGTH = 65_536;
 
     /** Leaves room in a key for the end of {@link #placeOfFailure}. */
@@ -50,12 +51,16 @@ public record LastOutput(String node, long token, Instant began, Instant saved, 
         StringWriter trace = new StringWriter();
         thrown.printStackTrace(new PrintWriter(trace));
         String text = trace.getBuffer().substring(0, Math.min(trace.getBuffer().length(), MAX_TRACE_LENGTH));
-        return new LastOutput(node, token, began, began, text.getBytes(StandardCharsets.UTF_8));
+        return new LastOutput(node, token, began, began, text.getBytes(StandardCharsets.UTF_8), false);
     }
 
-    /** Returns the stored form: a line that describes the output, and then its bytes. */
+    /**
+     * Returns the stored form: a line that describes the output, and then its bytes. The node's name takes the rest of that line, so a cut
+     * is noted as a plus before the token, which every reader takes for a sign.
+     */
     public byte[] encoded() {
-        byte[] head = (token + " " + began + " " + saved + " " + node + "\n").getBytes(StandardCharsets.UTF_8);
+        byte[] head = ((isCut ? "+" : "") + token + " " + began + " " + saved + " " + node + "\n")
+                .getBytes(StandardCharsets.UTF_8);
         return ByteBuffer.allocate(head.length + bytes.length)
                 .put(head)
                 .put(bytes)
@@ -80,6 +85,7 @@ public record LastOutput(String node, long token, Instant began, Instant saved, 
                 Long.parseLong(head[0]),
                 Instant.parse(head[1]),
                 Instant.parse(head[2]),
-                Arrays.copyOfRange(all, end + 1, all.length));
+                Arrays.copyOfRange(all, end + 1, all.length),
+                head[0].startsWith("+"));
     }
 }

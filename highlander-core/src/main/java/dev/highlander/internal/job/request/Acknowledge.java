@@ -11,25 +11,35 @@ import dev.highlander.internal.job.record.Entries;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.record.KeyRecords;
 import dev.highlander.internal.request.Sentences;
+import dev.highlander.internal.request.UnsentRequestException;
 import dev.highlander.job.RunRecord;
-import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.Key;
+import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.spi.Access;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Stores an {@link Acknowledgement}. No node takes part, so only the lock service checks the asker's right. */
 public final class Acknowledge {
     private Acknowledge() {}
 
     public static Receipt request(Request request, Access access, String asker) throws InterruptedException {
-        return access.withJobRecords(store -> carryOut(request, store, asker));
+        AtomicBoolean hasRead = new AtomicBoolean();
+        try {
+            return access.withJobRecords(store -> {
+                KeyRecords records = KeyRecords.require(store, "An acknowledgement");
+                List<JobRecord> all = JobRecord.allIn(store.readAll());
+                hasRead.set(true);
+                return carryOut(request, all, records, asker);
+            });
+        } catch (LocksUnavailableException e) {
+            throw hasRead.get() ? e : new UnsentRequestException(String.valueOf(e.getMessage()), e);
+        }
     }
 
-    private static Receipt carryOut(Request request, JobRecords store, String asker) {
-        KeyRecords records = KeyRecords.require(store, "An acknowledgement");
+    private static Receipt carryOut(Request request, List<JobRecord> all, KeyRecords records, String asker) {
         Key key = Key.parse(request.name());
-        List<JobRecord> all = JobRecord.allIn(store.readAll());
         List<JobRecord> ofKey = all.stream()
                 .filter(job -> RunRequestHandler.isSame(job.key(), key))
                 .toList();

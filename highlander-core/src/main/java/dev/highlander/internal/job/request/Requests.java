@@ -5,6 +5,7 @@ import dev.highlander.Request;
 import dev.highlander.internal.job.OpenJob;
 import dev.highlander.internal.request.DirectorySnapshot;
 import dev.highlander.internal.request.Requester;
+import dev.highlander.internal.request.UnsentRequestException;
 import dev.highlander.lock.Messages;
 import dev.highlander.lock.Subscription;
 import dev.highlander.spi.Access;
@@ -33,11 +34,11 @@ public final class Requests {
             case ACKNOWLEDGE -> Acknowledge.request(request, access, asker);
             case FORGET -> Forget.request(request, access, open);
             case STEP_DOWN, MOVE -> {
-                DirectorySnapshot snapshot = DirectorySnapshot.of(access);
+                DirectorySnapshot snapshot = UnsentRequestException.ifFails(() -> DirectorySnapshot.of(access));
                 yield Requester.with(access, asker, requester -> requester.handOver(request, snapshot));
             }
             case DRAIN, UNDRAIN, PAUSE, RESUME -> {
-                DirectorySnapshot snapshot = DirectorySnapshot.of(access);
+                DirectorySnapshot snapshot = UnsentRequestException.ifFails(() -> DirectorySnapshot.of(access));
                 yield Requester.with(access, asker, requester -> {
                     Subscription beside = meanwhile.apply(requester.nodes());
                     try (beside) {

@@ -262,8 +262,8 @@ public final class SingletonHints implements Hints, RoleOwner, LocalSingleton, P
     }
 
     @Override
-    public boolean followsAnotherKey() {
-        return role instanceof FollowerRole;
+    public Optional<Key> followedKey() {
+        return settings.machine().map(SameMachineGroup::key).filter(any -> role instanceof FollowerRole);
     }
 
     @Override

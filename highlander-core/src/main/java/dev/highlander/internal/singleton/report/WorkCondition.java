@@ -146,10 +146,11 @@ public final class WorkCondition {
     }
 
     public Optional<WorkReport.Sign> signOfWork() {
-        // A job begins no run without its lock, although the present run may go on.
-        boolean hasLock = view.reservation().kind() != ReservationStatus.Kind.WITHOUT_LOCK;
+        // The stop of jobs lasts only while a run goes on, as it may for hours during a drain.
+        boolean works = view.state() == State.RUNNING
+                || (view.state() == State.STOPPING && !view.jobs().isEmpty());
         HeldTerm term = view.term().filter(HeldTerm::isHeld).orElse(null);
-        if (term == null || !hasLock || view.state() != State.RUNNING) {
+        if (term == null || !works) {
             return Optional.empty();
         }
         long now = view.locks().time().nanos();

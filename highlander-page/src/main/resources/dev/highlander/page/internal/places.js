@@ -1,0 +1,46 @@
+// Follows the page's address, and puts the scroll position and the focus where the viewer expects them.
+
+// The browser would scroll before the view is there.
+history.scrollRestoration = 'manual';
+
+let placeInOverview = null;
+// Runs after each drawing of a new view, until it returns true.
+let arrive = null;
+
+function follow() {
+  const before = state.route;
+  const route = Object.fromEntries(new URLSearchParams(location.hash.slice(1)));
+  if (route.key && !before.key && hasPicture()) {
+    placeInOverview = { top: scrollY, row: document.activeElement.closest('.keys tr')?.dataset.id };
+  }
+  Object.assign(state, { route, menu: null });
+  forgetOutput();
+  const isOtherView = before.key !== route.key && Boolean(state.picture);
+  if (route.run) arrive = () => revealOutput(isOtherView);
+  else arrive = isOtherView ? (route.key ? focusTitle : returnToOverview) : null;
+  keepOutputCurrent();
+  render();
+  poll();
+}
+
+function focusTitle() {
+  byId('title').focus();
+  return true;
+}
+
+function returnToOverview() {
+  const row = [...document.querySelectorAll('.keys tr[data-id]')].find(each => each.dataset.id === placeInOverview?.row);
+  (row?.querySelector('a') ?? byId('title')).focus({ preventScroll: true });
+  scrollTo(0, placeInOverview?.top ?? 0);
+  return true;
+}
+
+// The overview may lack an old run, and the panel grows when its output arrives.
+function revealOutput(takesFocus) {
+  const panel = document.querySelector('.opened')?.parentElement;
+  if (takesFocus) (panel?.querySelector('a.line') ?? byId('title')).focus({ preventScroll: Boolean(panel) });
+  panel?.scrollIntoView({ block: 'nearest' });
+  return state.pictureOf === state.route.key && !state.output?.isLoading;
+}
+
+addEventListener('hashchange', follow);
