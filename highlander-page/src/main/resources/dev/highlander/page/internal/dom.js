@@ -61,7 +61,8 @@ function placeOfFocus() {
 }
 
 function focusNear([focused, ...around]) {
-  const nearest = () => around.filter(element => element.isConnected).map(element => element.querySelector('button, a[href]')).find(Boolean);
+  const controlIn = element => element.querySelector('button:not(.link)') ?? element.querySelector('a[href]');
+  const nearest = () => around.filter(element => element.isConnected).map(controlIn).find(Boolean);
   (focused?.isConnected ? focused : nearest())?.focus({ preventScroll: true });
 }
 
