@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.highlander.billing.BillingNode.Command;
 import dev.highlander.billing.BillingNode.Event;
+import dev.highlander.listeners.JmsBroker;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,10 +39,15 @@ final class BillingDrill implements AutoCloseable {
 
     /** {@code nightlyMillis} is how long the nightly job's row stayed locked after its takeover. ShedLock has no takeover between two runs. */
     record Outcome(
-            Fault fault, int doubleCharges, boolean hasHalted, List<Recovery> recoveries, OptionalLong nightlyMillis) {
+            Fault fault,
+            List<String> doubleCharges,
+            boolean hasHalted,
+            List<Recovery> recoveries,
+            OptionalLong nightlyMillis) {
         @Override
         public String toString() {
-            return fault + ": " + doubleCharges + " double charges, " + (hasHalted ? "a halt" : "no halt")
+            return fault + ": " + doubleCharges.size() + " double charges " + doubleCharges + ", "
+                    + (hasHalted ? "a halt" : "no halt")
                     + "; ms to takeover + to billing: "
                     + recoveries.stream().map(Recovery::toString).collect(Collectors.joining(", "))
                     + (nightlyMillis.isPresent()
@@ -52,17 +57,64 @@ final class BillingDrill implements AutoCloseable {
     }
 
     private final Contender contender;
+    private final Database database;
     private final Path folder;
-    private final Books books = new Books();
+    private final String leaseSeconds;
+    private final Books books;
+    private final List<String> propertiesOfBroker = new ArrayList<>();
     private final List<Instance> instances = new ArrayList<>();
 
-    BillingDrill(Contender contender) throws IOException {
+    private BillingDrill(Contender contender, Database database, Path folder, String leaseSeconds) throws Exception {
         this.contender = contender;
-        this.folder = Files.createTempDirectory(
-                Files.createDirectories(Path.of("target", "drills")), "billing-" + contender + "-");
+        this.database = database;
+        this.folder = folder;
+        this.leaseSeconds = leaseSeconds;
+        this.books = new Books(database);
+        JmsBroker broker = new JmsBroker();
+        propertiesOfBroker.addAll(broker.properties());
+        propertiesOfBroker.add("billing.queue=" + broker.backlog(10_000));
     }
 
-    List<Outcome> run(int faults) throws IOException {
+    /** The arguments are the contender, the database, the folder for the logs, the lease in seconds, and the least number of faults. */
+    public static void main(String[] args) {
+        int status = 1;
+        try {
+            Wire.prepareNetwork();
+            Contender contender = Contender.valueOf(args[0]);
+            try (var drill = new BillingDrill(contender, Database.valueOf(args[1]), Path.of(args[2]), args[3])) {
+                judge(contender, drill.run(Math.max(Fault.values().length, Integer.parseInt(args[4]))));
+            }
+            status = 0;
+        } catch (Exception | AssertionError e) {
+            e.printStackTrace();
+        } finally {
+            System.exit(status); // also ends the broker
+        }
+    }
+
+    /** The other contenders must show the harms, or the faults would prove nothing. */
+    private static void judge(Contender contender, List<Outcome> outcomes) {
+        if (contender == Contender.DEFAULTS) {
+            assertThat(outcomes).allSatisfy(outcome -> {
+                assertThat(outcome.doubleCharges()).isEmpty();
+                assertThat(outcome.recoveries()).noneMatch(Recovery::isBlocked);
+                assertThat(outcome.nightlyMillis().orElseThrow()).isLessThan(2000);
+            });
+        } else {
+            // Without the fence, a node that has reconnected may still end its sessions before their late commits
+            // arrive.
+            if (contender == Contender.SHEDLOCK) {
+                assertThat(outcomes)
+                        .anyMatch(outcome -> !outcome.doubleCharges().isEmpty());
+            }
+            assertThat(outcomes)
+                    .filteredOn(outcome -> outcome.fault() == Fault.DEAD_MACHINE)
+                    .flatMap(Outcome::recoveries)
+                    .anyMatch(Recovery::isBlocked);
+        }
+    }
+
+    private List<Outcome> run(int faults) throws IOException {
         List<Outcome> outcomes = new ArrayList<>();
         Instance holder = start();
         letContend(holder);
@@ -70,7 +122,7 @@ final class BillingDrill implements AutoCloseable {
         for (int i = 0; i < faults; i++) {
             Instance successor = start();
             Outcome outcome = drill(Fault.values()[i % Fault.values().length], holder, successor);
-            System.out.println(contender + ", " + outcome);
+            System.out.println(contender + " on " + database + ", " + outcome);
             outcomes.add(outcome);
             holder = successor;
         }
@@ -78,8 +130,13 @@ final class BillingDrill implements AutoCloseable {
         return outcomes;
     }
 
-    private Instance start() {
-        Instance instance = Instance.start(contender, "node" + instances.size(), books.server, folder);
+    private Instance start() throws IOException {
+        String name = "node" + instances.size();
+        Wire wire = Wire.to(books.server.port(), instances.size());
+        List<String> arguments =
+                new ArrayList<>(List.of(contender.name(), name, database.urlOfApplication(wire.port()), leaseSeconds));
+        arguments.addAll(propertiesOfBroker);
+        Instance instance = Instance.start(name, wire, arguments, folder);
         instances.add(instance);
         instance.awaitAllWorks(Event.READY);
         return instance;
@@ -93,7 +150,7 @@ final class BillingDrill implements AutoCloseable {
     }
 
     private Outcome drill(Fault fault, Instance holder, Instance successor) throws IOException {
-        int earlierDoubles = books.doubleCharges();
+        List<String> earlierDoubles = books.doubleCharges();
         boolean hasNightlyJob = contender != Contender.SHEDLOCK;
         if (hasNightlyJob) {
             holder.awaitTimeOf(Event.TOOK_OVER, Clerk.NIGHTLY);
@@ -122,6 +179,8 @@ final class BillingDrill implements AutoCloseable {
             hasHalted = !holder.process().isAlive();
         }
         holder.close();
+        holder.wire().heal();
+        await().atMost(Instance.TIMEOUT).until(holder.wire()::isDrained);
         awaitBilling(successor);
 
         Map<String, Long> takeovers = successor.timesOf(Event.TOOK_OVER);
@@ -137,10 +196,12 @@ final class BillingDrill implements AutoCloseable {
                 .join();
         OptionalLong nightlyMillis =
                 hasNightlyJob ? OptionalLong.of(Math.max(0, servedAt - nightlyTakeover)) : OptionalLong.empty();
-        return new Outcome(fault, books.doubleCharges() - earlierDoubles, hasHalted, recoveries, nightlyMillis);
+        List<String> doubles = new ArrayList<>(books.doubleCharges());
+        earlierDoubles.forEach(doubles::remove);
+        return new Outcome(fault, doubles, hasHalted, recoveries, nightlyMillis);
     }
 
-    private static void strike(Fault fault, Instance holder) {
+    private static void strike(Fault fault, Instance holder) throws IOException {
         switch (fault) {
             case KILL -> holder.process().signal("KILL");
             case FREEZE -> {
@@ -148,23 +209,24 @@ final class BillingDrill implements AutoCloseable {
                 holder.send(Command.RESUME_PARTNER);
             }
             case DEAD_MACHINE -> {
-                holder.wire().silence(true, true);
+                holder.wire().cut();
                 holder.process().signal("KILL");
             }
             case HEALING_CUT -> {
-                holder.wire().silence(true, true);
+                holder.wire().cut();
                 holder.send(Command.RESUME_PARTNER);
             }
         }
     }
 
     /** Ends a freeze or a cut, and waits until the old holder has stopped its work or has halted. Under ShedLock, it does neither. */
-    private void bringBack(Instance holder, Instance successor) {
+    private void bringBack(Instance holder, Instance successor) throws IOException {
         holder.wire().heal();
         if (holder.process().isAlive()) {
             holder.process().signal("CONT");
         }
         awaitBilling(successor);
+        await().atMost(Instance.TIMEOUT).until(holder.wire()::isDrained);
         // The two seconds let a late commit arrive.
         await().atMost(Instance.TIMEOUT)
                 .during(Duration.ofSeconds(2))

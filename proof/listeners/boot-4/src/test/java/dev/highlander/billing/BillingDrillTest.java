@@ -3,53 +3,69 @@ package dev.highlander.billing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.highlander.billing.BillingDrill.Fault;
-import dev.highlander.billing.BillingDrill.Outcome;
-import dev.highlander.billing.BillingDrill.Recovery;
+import dev.highlander.drills.JavaCommand;
 import java.io.IOException;
-import java.util.Arrays;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Judges a failover by the application's rows. {@code proof/drills/README.md} has the options. */
 @Tag("drills")
+@Execution(ExecutionMode.CONCURRENT)
 class BillingDrillTest {
-    @Test
-    void with_the_fence_no_order_is_billed_twice_and_no_successor_is_blocked() throws IOException {
-        assertThat(drill(Contender.FENCED)).allSatisfy(outcome -> {
-            assertThat(outcome.doubleCharges()).isZero();
-            assertThat(outcome.recoveries()).noneMatch(Recovery::isBlocked);
-            assertThat(outcome.nightlyMillis().orElseThrow()).isLessThan(2000);
-        });
+    @ParameterizedTest
+    @EnumSource
+    void with_the_defaults_no_order_is_billed_twice_and_no_successor_is_blocked(Database database) throws Exception {
+        drill(Contender.DEFAULTS, database);
     }
 
-    @Test
-    void without_the_fence_both_happen() throws IOException {
-        assertBothHarms(drill(Contender.UNFENCED));
+    @ParameterizedTest
+    @EnumSource
+    void without_the_fence_a_successor_is_blocked(Database database) throws Exception {
+        drill(Contender.UNFENCED, database);
     }
 
-    @Test
-    void with_shedlock_both_happen() throws IOException {
-        assertBothHarms(drill(Contender.SHEDLOCK));
+    @ParameterizedTest
+    @EnumSource
+    void with_shedlock_both_happen(Database database) throws Exception {
+        drill(Contender.SHEDLOCK, database);
     }
 
-    private static void assertBothHarms(List<Outcome> outcomes) {
-        assertThat(outcomes).anyMatch(outcome -> outcome.doubleCharges() > 0);
-        assertThat(outcomes)
-                .filteredOn(outcome -> outcome.fault() == Fault.DEAD_MACHINE)
-                .flatMap(Outcome::recoveries)
-                .anyMatch(Recovery::isBlocked);
-    }
-
-    private static List<Outcome> drill(Contender contender) throws IOException {
-        String names = System.getProperty("drills.contenders", contender.name()).toUpperCase(Locale.ROOT);
-        List<Contender> chosen =
-                Arrays.stream(names.split(",", -1)).map(Contender::valueOf).toList();
-        assumeTrue(chosen.contains(contender), "drills.contenders leaves it out");
-        try (BillingDrill drill = new BillingDrill(contender)) {
-            return drill.run(Math.max(Fault.values().length, Integer.getInteger("drills.faults", 0)));
+    /** Each drill has a JVM of its own, because it needs its own network. */
+    private static void drill(Contender contender, Database database) throws IOException, InterruptedException {
+        String name = (contender + "/" + database).toLowerCase(Locale.ROOT);
+        assumeTrue(name.matches(System.getProperty("drills.scenario", ".*")), "drills.scenario leaves it out");
+        Path folder = Files.createTempDirectory(
+                Files.createDirectories(Path.of("target", "drills")), "billing-" + name.replace('/', '-') + "-");
+        List<String> command = new ArrayList<>(List.of("unshare", "--net"));
+        command.addAll(JavaCommand.of(
+                System.getProperty("java.class.path"),
+                BillingDrill.class,
+                256,
+                List.of(
+                        contender.name(),
+                        database.name(),
+                        folder.toString(),
+                        System.getProperty("drills.lease", "6"),
+                        System.getProperty("drills.faults", "0"))));
+        Path log = folder.resolve("drill.out");
+        Process drill = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        try {
+            int status = drill.waitFor();
+            System.out.print(Files.readString(log));
+            assertThat(status).as("the status of the drill in " + folder).isZero();
+        } finally {
+            drill.destroyForcibly();
         }
     }
 }

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 import net.javacrumbs.shedlock.core.DefaultLockingTaskExecutor;
@@ -26,6 +27,7 @@ import org.springframework.integration.dsl.IntegrationFlow;
 import org.springframework.integration.dsl.Pollers;
 import org.springframework.integration.jdbc.inbound.JdbcPollingChannelAdapter;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jms.annotation.JmsListener;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
@@ -51,21 +53,24 @@ final class BillingNode {
 
     private BillingNode() {}
 
-    /** The arguments are the contender, the node's name, the database's URL, and the lease in seconds. */
+    /** The arguments are the contender, the node's name, the database's URL, the lease in seconds, and properties for the broker. */
     public static void main(String[] args) throws IOException, InterruptedException {
+        // The drill stalls the work for seconds, after which the pool would send its own check into the cut. A busy
+        // pool does not.
+        System.setProperty("com.zaxxer.hikari.aliveBypassWindowMs", "60000");
         Contender contender = Contender.valueOf(args[0]);
         Duration lease = Duration.ofSeconds(Long.parseLong(args[3]));
         SpringApplicationBuilder application = new SpringApplicationBuilder(BillingNode.class, Clerk.class)
                 .properties(
                         "spring.datasource.url=" + args[2],
-                        "spring.datasource.hikari.connection-init-sql=set application_name = '" + args[1] + "'",
                         "spring.task.scheduling.pool.size=" + Clerk.WORKS.size(),
                         "highlander.node=" + args[1],
                         "highlander.lease=" + lease,
-                        "highlander.outlast=" + lease);
+                        "highlander.outlast=" + lease)
+                .properties(Arrays.copyOfRange(args, 4, args.length));
         switch (contender) {
-            case UNFENCED -> application.sources(Singletons.class);
-            case FENCED -> application.sources(Singletons.class).properties("highlander.fence-transactions=true");
+            case DEFAULTS -> application.sources(Singletons.class);
+            case UNFENCED -> application.sources(Singletons.class).properties("highlander.fence-transactions=false");
             case SHEDLOCK -> application.properties("highlander.enabled=false");
         }
         ApplicationContext context = application.run();
@@ -87,7 +92,7 @@ final class BillingNode {
         System.out.println(event + " " + work + " " + System.currentTimeMillis());
     }
 
-    /** ShedLock has neither loops nor pollers, so each work is a job. */
+    /** ShedLock has no loops, pollers or listeners, so each work is a job. */
     private static void scheduleWithShedLock(ApplicationContext context, String work, Duration lockAtMostFor) {
         var locking = new DefaultLockingTaskExecutor(
                 new JdbcTemplateLockProvider(JdbcTemplateLockProvider.Configuration.builder()
@@ -112,11 +117,26 @@ final class BillingNode {
 
         @Bean
         ChildSpec loop() {
-            return ChildSpec.task("loop", () -> {
+            return loopOf("loop");
+        }
+
+        @Bean
+        ChildSpec autocommit() {
+            return loopOf(Clerk.AUTOCOMMIT);
+        }
+
+        private ChildSpec loopOf(String work) {
+            return ChildSpec.task(work, () -> {
                 while (!Thread.interrupted()) {
-                    clerk.billNext("loop");
+                    clerk.billNext(work);
                 }
             });
+        }
+
+        @JmsListener(destination = "${billing.queue}")
+        @ClusterSingleton(value = "listener", outageGrace = "5s")
+        public void listener(String reminder) {
+            clerk.billNext("listener");
         }
 
         @Scheduled(fixedDelay = 1000)

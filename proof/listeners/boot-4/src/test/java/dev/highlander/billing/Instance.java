@@ -6,8 +6,6 @@ import dev.highlander.billing.BillingNode.Command;
 import dev.highlander.billing.BillingNode.Event;
 import dev.highlander.drills.JavaCommand;
 import dev.highlander.drills.NodeProcess;
-import dev.highlander.drills.fault.SilentProxy;
-import dev.highlander.embedded.PostgresServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,15 +15,13 @@ import java.util.List;
 import java.util.Map;
 
 /** A running {@link BillingNode}, and its wire to the database. */
-record Instance(NodeProcess process, SilentProxy wire) implements AutoCloseable {
+record Instance(NodeProcess process, Wire wire) implements AutoCloseable {
     static final Duration TIMEOUT = Duration.ofMinutes(3);
 
-    static Instance start(Contender contender, String name, PostgresServer server, Path folder) {
-        SilentProxy wire = new SilentProxy(server.port());
-        List<String> arguments = List.of(
-                contender.name(), name, Books.urlOfApplication(wire.port()), System.getProperty("drills.lease", "6"));
-        Path output = folder.resolve(name + ".out");
-        return new Instance(NodeProcess.start(name, output, JavaCommand.of(BillingNode.class, arguments)), wire);
+    /** See {@link BillingNode#main} for the arguments. */
+    static Instance start(String name, Wire wire, List<String> arguments, Path folder) {
+        List<String> command = JavaCommand.of(System.getProperty("java.class.path"), BillingNode.class, 128, arguments);
+        return new Instance(NodeProcess.start(name, folder.resolve(name + ".out"), command), wire);
     }
 
     String name() {
@@ -67,6 +63,5 @@ record Instance(NodeProcess process, SilentProxy wire) implements AutoCloseable 
     @Override
     public void close() {
         process.close();
-        wire.close();
     }
 }

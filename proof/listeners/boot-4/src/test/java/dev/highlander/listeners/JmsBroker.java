@@ -11,11 +11,11 @@ import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.command.ActiveMQQueue;
 
 /** ActiveMQ Classic, in the JVM of the tests. */
-final class JmsBroker implements Broker {
+public final class JmsBroker implements Broker {
     private final BrokerService server = new BrokerService();
     private final String url = "tcp://127.0.0.1:" + Ports.take();
 
-    JmsBroker() throws Exception {
+    public JmsBroker() throws Exception {
         server.setBrokerName("broker-" + UUID.randomUUID());
         server.setPersistent(false);
         server.setUseJmx(false);
