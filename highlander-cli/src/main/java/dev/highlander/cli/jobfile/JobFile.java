@@ -79,7 +79,8 @@ public record JobFile(Path path, List<JobDefinition> entries, List<String> error
 
     static String undeclared(JobDefinition job, String what) {
         return "The job " + job.key() + " " + what
-                + ". Give it a schedule, or restart: always if it is a daemon; to switch it off, also add enabled: false.";
+                + ". Give it a schedule, or restart: always if it is a daemon; to switch it off, also add enabled: false."
+                + " A restart in defaults does not count beside scheduled jobs.";
     }
 
     /** Puts the place of {@code job} before {@code text}. */

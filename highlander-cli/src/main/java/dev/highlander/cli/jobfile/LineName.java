@@ -44,6 +44,9 @@ final class LineName {
     /** A part of a path that reads like a word, unlike a token. */
     private static final Pattern READABLE = Pattern.compile("[A-Z]?[a-z._-]{0,25}\\d{0,4}");
 
+    /** A program's name may have any case, and a digit as in {@code s3cmd}. Digits in several places within it suggest a token. */
+    private static final Pattern TOKEN = Pattern.compile("\\d[A-Za-z]++\\d++[A-Za-z]");
+
     private static final String EXTENSIONS = "(\\.\\w{1,4}){1,2}$";
 
     /** All arguments of these programs are values, such as a password for a pipe. */
@@ -193,6 +196,7 @@ final class LineName {
                 wrapper = word.fileName();
             } else if (!word.isAssignment() && !PREFIX.matcher(word.fileName()).matches()) {
                 String program = word.fileName().split(" ", 2)[0].replaceFirst("\\.\\w{1,4}$", "");
+                program = TOKEN.matcher(program).find() ? "" : program;
                 String name = plain(program + "-" + argument(words.subList(i + 1, words.size())));
                 return new LineName(name.isEmpty() ? "job" : name, words, i);
             }

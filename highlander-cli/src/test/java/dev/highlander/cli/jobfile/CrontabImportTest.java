@@ -618,7 +618,8 @@ class CrontabImportTest {
                 "echo $(date; true) 2>&1 /walrus | login",
                 "login < /dev/null; (echo /walrus) | login",
                 "sh -c 'echo walrus | login'",
-                "notify /hooks/T0walrus9x7Qz"
+                "notify /hooks/T0walrus9x7Qz",
+                "/srv/hooks/T0walrus9x7Qz"
             })
     void a_name_has_neither_printed_text_nor_a_token_from_a_path(String command) throws IOException {
         assertThat(jobs(convert("@daily " + command + "\n@hourly " + command + "\n")))

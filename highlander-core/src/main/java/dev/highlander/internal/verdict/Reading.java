@@ -5,6 +5,7 @@ import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.request.Departures;
 import dev.highlander.internal.request.ClaimsMessage;
 import dev.highlander.internal.request.LivingNodes;
+import dev.highlander.internal.request.MoveMessage.Share;
 import dev.highlander.internal.request.NodeNames;
 import dev.highlander.internal.request.WorkReport;
 import dev.highlander.internal.status.Reservations;
@@ -107,6 +108,19 @@ public record Reading(
         return unoffered.contains(JobRecord.idOf(job.key(), job.name()))
                 && nodes.silent().isEmpty()
                 && !lacks(Gap.Part.NODES);
+    }
+
+    /** Whether a node still holds a key that it is about to hand over, as while a drain waits for a run. */
+    public boolean hasLeavingHolder() {
+        return claims.stream()
+                .anyMatch(list -> list.claims().stream()
+                        .anyMatch(claim -> claim.share() == Share.LEAVES && holds(list.node(), claim.key())));
+    }
+
+    private boolean holds(String node, Key key) {
+        return keys.stream()
+                .anyMatch(entry -> entry.holder().map(Holder::node).equals(Optional.of(node))
+                        && isListedAs.test(key, entry.key()));
     }
 
     public boolean lacks(Gap.Part part) {

@@ -324,6 +324,20 @@ class VerdictTest {
     }
 
     @Test
+    void a_drained_holder_is_leaving_and_a_drained_standby_is_not() {
+        assertThat(running()
+                        .drained("a")
+                        .reading(Situation.NOW, Departures.Scope.ALL_KEYS)
+                        .hasLeavingHolder())
+                .isTrue();
+        assertThat(running()
+                        .drained("b")
+                        .reading(Situation.NOW, Departures.Scope.ALL_KEYS)
+                        .hasLeavingHolder())
+                .isFalse();
+    }
+
+    @Test
     void a_note_claims_no_takeover_and_demands_no_fix() {
         assertThat(settling().verdict().concerns().toString()).doesNotContain("takeover");
         assertThat(nothing().paused("relay").job(FAILED).verdict().concerns().toString())

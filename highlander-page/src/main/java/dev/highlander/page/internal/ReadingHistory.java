@@ -29,8 +29,12 @@ final class ReadingHistory {
     /** Nodes often get new names in a deployment, so they are soon forgotten. */
     private static final Duration NODE_KEPT = Duration.ofMinutes(10);
 
+    /** A lock service that has lost its data lacks each key until the nodes have reconnected. */
+    private static final Duration KEY_KEPT = Duration.ofMinutes(10);
+
     private final Site site;
     private final Map<Key, SeenTerms> seen = new HashMap<>();
+    private final Map<Key, Instant> keysSeen = new HashMap<>();
     private final Map<String, Instant> nodesSeen = new HashMap<>();
     private Verdict judged = Verdict.NONE;
     private Optional<Instant> at = Optional.empty();
@@ -73,8 +77,14 @@ final class ReadingHistory {
         judged = Verdict.of(reading, judged);
         at = Optional.of(now);
         past = new Past(reading.terms().isPresent(), reading.storesRuns(), past.seenSince(), false);
-        seen.keySet()
-                .retainAll(judged.keys().stream().map(key -> key.key().normal()).collect(Collectors.toSet()));
+        judged.keys().forEach(key -> keysSeen.put(key.key().normal(), now));
+        keysSeen.values().removeIf(now.minus(KEY_KEPT)::isAfter);
+        seen.keySet().retainAll(keysSeen.keySet());
+        seen.forEach((key, terms) -> {
+            if (!now.equals(keysSeen.get(key))) {
+                terms.loseSight();
+            }
+        });
         Map<Key, String> shared = sharedKeys(reading.files());
         keysOfAgents = reading.files().jobs().stream()
                 .map(job -> Key.parse(job.key()).normal())

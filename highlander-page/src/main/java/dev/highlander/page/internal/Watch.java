@@ -134,6 +134,9 @@ final class Watch implements AutoCloseable {
                 Reading reading = NamespaceReader.read(access, false, source.own(), source.ownJobs());
                 freshness.read(
                         reading.gaps().isEmpty() && reading.nodes().silent().isEmpty());
+                if (reading.hasLeavingHolder()) { // its last sign of work limits the downtime that follows
+                    freshness.end();
+                }
                 return history.add(reading, Instant.now());
             } catch (LocksUnavailableException | UnsupportedOperationException e) {
                 return history.failed(String.valueOf(e.getMessage()), own());

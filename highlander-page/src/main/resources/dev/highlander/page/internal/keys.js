@@ -98,7 +98,7 @@ function keyCard(rows, groups) {
     h('div.heading', h('h2', { id: 'keys' }, 'Singletons and jobs'),
       state.order && h('button.link', { type: 'button', do: () => setOrder(null) }, 'Put problems first'),
       filter,
-      h('div.line.groups', choice('Keys shown', groups.map(group => [[group.label, ' ', h('span.number', group.rows.length.toLocaleString('en'))], group.id]), state.group,
+      state.picture.at && h('div.line.groups', choice('Keys shown', groups.map(group => [[group.label, ' ', h('span.number', group.rows.length.toLocaleString('en'))], group.id]), state.group,
         group => Object.assign(state, { group, selected: group === 'selected' ? state.selected : null, rows: ROWS_AT_ONCE })))),
     shownRows.length > 0 && table('list.keys', 'Singletons and jobs', columns,
       shownRows.map(row => ({ ...row, cells: keyCells(row).slice(0, columns.length) })), headerOf),

@@ -55,6 +55,7 @@ class ReadingHistoryTest {
     private Optional<List<Recorded>> ledger = Optional.empty();
     private List<Claim> claimsOfA = List.of();
     private Function<Holder, String> answer = holder -> atWork(holder, Duration.ZERO);
+    private Departures departures = Departures.NONE;
     private JobFiles files = JobFiles.NONE;
     private Optional<Reading.Own> own = Optional.empty();
 
@@ -154,7 +155,7 @@ class ReadingHistoryTest {
                         true,
                         true,
                         ledger,
-                        Departures.NONE,
+                        departures,
                         Reservations.NONE,
                         new LivingNodes(living, List.of(), Map.of()),
                         claimsOfA.isEmpty()
@@ -191,6 +192,15 @@ class ReadingHistoryTest {
         return picture.concerns().stream()
                 .map(each -> each.level() + " " + each.what())
                 .toList();
+    }
+
+    @Test
+    void the_terms_of_a_key_outlast_a_reading_of_an_emptied_lock_service() {
+        read(5, running("a", 1, 0));
+        departures = new Departures(Departures.Scope.ALL_KEYS, Map.of(), Map.of(), List.of());
+        assertThat(read(6).keys()).isEmpty();
+
+        assertThat(terms(read(20, running("b", 2, 19)))).containsExactly("b 19", "a 0-5 LAST_SEEN");
     }
 
     @Test

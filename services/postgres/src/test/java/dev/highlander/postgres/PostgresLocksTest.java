@@ -414,7 +414,7 @@ final class PostgresLocksTest {
     /** Each session works at first, as with an error that comes of a key. */
     @Test
     @Tag("thorough")
-    void trouble_that_comes_back_after_the_first_check_is_logged_once_and_tried_again_ever_more_slowly()
+    void trouble_that_comes_back_after_the_first_check_is_logged_only_twice_and_tried_again_ever_more_slowly()
             throws Exception {
         Queue<String> warnings = new ConcurrentLinkedQueue<>();
         Handler keeper = new Handler() {
@@ -447,7 +447,9 @@ final class PostgresLocksTest {
             });
 
             assertThat(ended.await(Nodes.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
-            assertThat(warnings).hasSize(1);
+            assertThat(warnings)
+                    .as("before and after the one return that is logged")
+                    .hasSize(2);
         } finally {
             log.removeHandler(keeper);
         }
