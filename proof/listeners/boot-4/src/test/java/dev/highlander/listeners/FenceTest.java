@@ -32,6 +32,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
+import javax.sql.XAConnection;
+import javax.transaction.xa.XAResource;
+import javax.transaction.xa.Xid;
 import org.apache.commons.dbcp2.BasicDataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,6 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.PGConnection;
 import org.postgresql.PGStatement;
 import org.postgresql.ds.PGSimpleDataSource;
+import org.postgresql.xa.PGXADataSource;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -53,6 +57,7 @@ import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.util.ReflectionUtils;
 
 /** The strict fence: its marks, and the clearing before the first statement of a term. */
@@ -89,6 +94,41 @@ class FenceTest extends FenceFixture {
         assertThat(ask(own, sharedOnOneNumber)).isEqualTo("4");
         assertThat(ask(own, sharedOnOneNumber + " and classid = 788381861 and objid = 468830508"))
                 .isEqualTo("1");
+    }
+
+    /** From 42.7.13 on, the driver stays in autocommit mode during such a transaction. */
+    @Test
+    void a_transaction_of_jta_is_fenced_after_its_work_has_closed_the_connection() throws Exception {
+        PGXADataSource driver = new PGXADataSource();
+        driver.setUrl(url);
+        XAConnection branch = driver.getXAConnection();
+        opened.push(branch::close);
+        Connection enlisted = branch.getConnection();
+        branch.getXAResource().start(new Branch(), XAResource.TMNOFLAGS);
+        DataSource source = TermDataSource.fenced(new SingleConnectionDataSource(enlisted, true));
+        old.asLoop(() -> new JdbcTemplate(source).update(BILL));
+
+        next.begin(fenced(url), BILL).commit();
+
+        assertThat(enlisted.isValid(60)).isFalse();
+        assertThat(bills()).isOne();
+    }
+
+    private static final class Branch implements Xid {
+        @Override
+        public int getFormatId() {
+            return 1;
+        }
+
+        @Override
+        public byte[] getGlobalTransactionId() {
+            return new byte[] {1};
+        }
+
+        @Override
+        public byte[] getBranchQualifier() {
+            return new byte[] {1};
+        }
     }
 
     @Test

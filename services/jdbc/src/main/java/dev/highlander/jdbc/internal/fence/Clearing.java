@@ -197,7 +197,7 @@ final class Clearing {
                 + switch (ending) {
                     case SIGNALLED, NEEDLESS -> ", which was told to end but has not.";
                     case FORBIDDEN ->
-                        ", which this login has no permission to end. End the session yourself, or grant pg_signal_backend on Postgres,"
+                        ", which this login has no permission to end. End the session yourself. For the next time, grant pg_signal_backend on Postgres,"
                                 + " which does not cover a superuser's session, or CONNECTION_ADMIN on MySQL and MariaDB.";
                     case BEHIND_OTHER_PGPOOL ->
                         ", which came by another route, so that its end could make a Pgpool-II drop the primary."

@@ -235,7 +235,8 @@ public final class Fence {
         if (!session.marks.isFenced(marks.isStrict())) {
             return false;
         }
-        boolean isAutoCommit = session.driver.getAutoCommit();
+        // The Postgres driver may also be in that mode inside a transaction of JTA.
+        boolean isAutoCommit = session.driver.getAutoCommit() && state == TransactionState.IDLE;
         if (mayQuery && lacksSessionMarks(session) && needsSessionMarks(session, isAutoCommit, sql)) {
             check.ensureNoSuccessor(); // not for safety: a woken process has no time to wait for the server
             session.marks.mark(session.driver, marks);

@@ -82,7 +82,7 @@ class PoolWaitCheckTest {
         assertThat(warnings(fixed))
                 .singleElement()
                 .asString()
-                .contains("can't abort the connections", "\"books\"", "TermDataSource.of(dataSource)");
+                .contains("can't abort the connections", "\"books\"", "TermDataSource.of(pool)");
         assertThat(warnings(new DelegatingDataSource(quick(URL)))).hasSize(1);
         assertThat(warnings(TermDataSource.of(fixed))).isEmpty();
         assertThat(warnings(new DelegatingDataSource(TermDataSource.of(quick(URL)))))

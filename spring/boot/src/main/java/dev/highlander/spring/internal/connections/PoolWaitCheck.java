@@ -141,7 +141,7 @@ public record PoolWaitCheck(Lease lease, boolean halts) {
         return "Highlander can't abort the connections of the data source \"" + name
                 + "\" when a key is lost, because it can't"
                 + " extend its class, or because the bean is created too early. " + consequence()
-                + " Let the bean's method return TermDataSource.of(dataSource), or put that inside the wrapper that it returns.";
+                + " Let the bean's method return TermDataSource.of(pool). If it returns a wrapper, put that call inside the wrapper.";
     }
 
     private String hidden(String name) {
