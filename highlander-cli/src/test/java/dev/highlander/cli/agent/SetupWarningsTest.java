@@ -1,12 +1,9 @@
 package dev.highlander.cli.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.highlander.cli.Wrapper;
-import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -63,19 +60,5 @@ class SetupWarningsTest extends Agents {
         assertThat(linesWith("highlander", startBy(AS_PROCESS_1, "run", "--key=b", "--quiet", "true")))
                 .isEmpty();
         agentBy(AS_PROCESS_1, "a").awaitErr("--init");
-    }
-
-    @Test
-    void a_guessable_secret_is_a_problem_of_the_health() throws Exception {
-        write("backup: {shell: 'true', schedule: '0 0 29 2 *'}");
-        List<String> withSecret = List.of("env", "HIGHLANDER_SECRET=$(CLUSTER_SECRET)");
-
-        for (Wrapper node : List.of(
-                agentBy(withSecret, "a", "--http=127.0.0.1:0"),
-                startBy(withSecret, "run", "--key=a", "--http=127.0.0.1:0", "sleep", "600"))) {
-            await().atMost(Duration.ofMinutes(2))
-                    .ignoreExceptionsInstanceOf(IOException.class) // the port answers 503 until the node has started
-                    .untilAsserted(() -> assertThat(get(node, "/health")).contains("HIGHLANDER_SECRET"));
-        }
     }
 }

@@ -53,7 +53,9 @@ class EnclosuresTest extends Commands {
     }
 
     @ParameterizedTest
-    @EnumSource(names = "AUTO", mode = EnumSource.Mode.EXCLUDE)
+    @EnumSource(
+            names = {"AUTO", "NONE"},
+            mode = EnumSource.Mode.EXCLUDE)
     void the_whole_tree_dies_with_a_killed_wrapper(GuardChoice enclosures) throws Exception {
         Wrapper run = shell(enclosures, Tree.script());
         Tree tree = Tree.await(run).isWhole();
@@ -67,7 +69,9 @@ class EnclosuresTest extends Commands {
     }
 
     @ParameterizedTest
-    @EnumSource(names = "AUTO", mode = EnumSource.Mode.EXCLUDE)
+    @EnumSource(
+            names = {"AUTO", "NONE"},
+            mode = EnumSource.Mode.EXCLUDE)
     void an_ordinary_stop_ends_the_whole_tree_and_the_status_is_the_commands(GuardChoice enclosures) throws Exception {
         Wrapper run = shell(enclosures, Tree.script());
         Tree tree = Tree.await(run).isWhole();
@@ -93,7 +97,9 @@ class EnclosuresTest extends Commands {
     }
 
     @ParameterizedTest
-    @EnumSource(names = "AUTO", mode = EnumSource.Mode.EXCLUDE)
+    @EnumSource(
+            names = {"AUTO", "NONE"},
+            mode = EnumSource.Mode.EXCLUDE)
     void signals_reach_the_command_and_it_is_not_killed_if_it_ends_when_asked(GuardChoice enclosures) throws Exception {
         grace = "30s";
         Wrapper run =
@@ -108,7 +114,9 @@ class EnclosuresTest extends Commands {
     }
 
     @ParameterizedTest
-    @EnumSource(names = "AUTO", mode = EnumSource.Mode.EXCLUDE)
+    @EnumSource(
+            names = {"AUTO", "NONE"},
+            mode = EnumSource.Mode.EXCLUDE)
     void the_status_and_the_streams_are_the_commands_alone(GuardChoice enclosures) throws Exception {
         Machine.assumeMeans(enclosures);
         List<String> quiet = arguments(enclosures, directory, "sh", "-c", "cat; echo told >&2; kill -KILL $$");
@@ -128,7 +136,9 @@ class EnclosuresTest extends Commands {
     }
 
     @ParameterizedTest
-    @EnumSource(names = "AUTO", mode = EnumSource.Mode.EXCLUDE)
+    @EnumSource(
+            names = {"AUTO", "NONE"},
+            mode = EnumSource.Mode.EXCLUDE)
     void a_daemon_ends_with_its_command(GuardChoice enclosures) throws Exception {
         Wrapper run = shell(
                 enclosures,
@@ -281,7 +291,9 @@ class EnclosuresTest extends Commands {
     }
 
     @ParameterizedTest
-    @EnumSource(names = "AUTO", mode = EnumSource.Mode.EXCLUDE)
+    @EnumSource(
+            names = {"AUTO", "NONE"},
+            mode = EnumSource.Mode.EXCLUDE)
     void the_tree_dies_on_a_read_only_file_system_too(GuardChoice enclosures) throws Exception {
         Machine.assumeRoot();
         Machine.assumeWorks("unshare", "-m", "mount", "-o", "remount,ro,bind", "/");

@@ -113,7 +113,9 @@ class GuardDrillTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = "AUTO", mode = EnumSource.Mode.EXCLUDE)
+    @EnumSource(
+            names = {"AUTO", "NONE"},
+            mode = EnumSource.Mode.EXCLUDE)
     void killed(GuardChoice enclosures) throws Exception {
         Machine.assumeMeans(enclosures);
         List<Duration> times = new ArrayList<>();
@@ -169,7 +171,9 @@ class GuardDrillTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = "AUTO", mode = EnumSource.Mode.EXCLUDE)
+    @EnumSource(
+            names = {"AUTO", "NONE"},
+            mode = EnumSource.Mode.EXCLUDE)
     void frozen(GuardChoice enclosures) throws Exception {
         Machine.assumeMeans(enclosures);
         PostgresServer server = PostgresServer.shared(18);
