@@ -23,7 +23,7 @@ import org.postgresql.ds.PGSimpleDataSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 
-/** What {@link TermDataSource#of} ends on Postgres, and what it spares. */
+/** The sessions that {@link TermDataSource#of} ends on Postgres, and those that it spares. */
 @Tag("thorough")
 class DefaultFenceTest extends FenceFixture {
     private static final String MARKS = "select count(*) from pg_locks l, pg_database d"

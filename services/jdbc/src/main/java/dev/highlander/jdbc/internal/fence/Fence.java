@@ -40,7 +40,7 @@ public final class Fence {
     }
 
     /**
-     * Where a connection comes from.
+     * The origin of a connection.
      *
      * @param source null if a framework has taken the connection itself
      * @param pooled the driver's connection, if a known pool lends it, and the handle always leads to the same one

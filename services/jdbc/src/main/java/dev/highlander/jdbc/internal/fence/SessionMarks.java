@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the fence knows about the session behind one connection of a driver, and the SQL of its server. An instance must not keep that
+ * The fence's record of the session behind one connection of a driver, and the SQL of its server. An instance must not keep that
  * connection, which is its weak key, so each method gets it as {@code driver}.
  */
 abstract sealed class SessionMarks permits PostgresMarks, MySqlMarks {
