@@ -129,7 +129,9 @@ class TwinsIT {
     void the_statements_of_highlander_make_no_spans() throws IOException {
         awaitLine("single", "handler");
 
-        assertThat(spans("CLIENT")).isNotEmpty().noneMatch(span -> span.contains("highlander"));
+        assertThat(spans("CLIENT"))
+                .isNotEmpty()
+                .noneMatch(span -> span.contains("highlander") || span.contains("pg_advisory"));
     }
 
     @Test

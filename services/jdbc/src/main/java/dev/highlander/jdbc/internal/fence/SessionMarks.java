@@ -1,6 +1,7 @@
 package dev.highlander.jdbc.internal.fence;
 
 import dev.highlander.internal.singleton.TermFence.Marks;
+import dev.highlander.internal.thread.Untraced;
 import dev.highlander.jdbc.internal.connection.Abort;
 import dev.highlander.jdbc.internal.connection.DriverSocket;
 import dev.highlander.jdbc.internal.connection.KnownDriver;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.WeakHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -202,9 +204,11 @@ abstract sealed class SessionMarks permits PostgresMarks, MySqlMarks {
 
     /** The statements have no parameters, because a pooler may lose a prepared statement. */
     static void execute(Connection driver, String sql) throws SQLException {
-        try (Statement statement = driver.createStatement()) {
-            statement.execute(sql);
-        }
+        untraced(() -> {
+            try (Statement statement = driver.createStatement()) {
+                statement.execute(sql);
+            }
+        });
     }
 
     interface RowReader<T> {
@@ -212,13 +216,30 @@ abstract sealed class SessionMarks permits PostgresMarks, MySqlMarks {
     }
 
     static <T> List<T> query(Connection driver, String sql, RowReader<T> reader) throws SQLException {
-        try (Statement statement = driver.createStatement();
-                ResultSet rows = statement.executeQuery(sql)) {
-            List<T> all = new ArrayList<>();
-            while (rows.next()) {
-                all.add(reader.read(rows));
+        List<T> all = new ArrayList<>();
+        untraced(() -> {
+            try (Statement statement = driver.createStatement();
+                    ResultSet rows = statement.executeQuery(sql)) {
+                while (rows.next()) {
+                    all.add(reader.read(rows));
+                }
             }
-            return all;
+        });
+        return all;
+    }
+
+    /** A tracing agent sees the driver itself, so it would add the fence's statements to the trace of the user's work. */
+    private static void untraced(Statements statements) throws SQLException {
+        Optional<SQLException> failure = Untraced.call(() -> {
+            try {
+                statements.execute();
+                return Optional.empty();
+            } catch (SQLException e) {
+                return Optional.of(e);
+            }
+        });
+        if (failure.isPresent()) {
+            throw failure.get();
         }
     }
 }

@@ -2,6 +2,7 @@ package dev.highlander.spring.internal.connections;
 
 import dev.highlander.internal.singleton.TermFence;
 import dev.highlander.internal.thread.Daemons;
+import dev.highlander.internal.thread.Untraced;
 import dev.highlander.jdbc.internal.fence.ClearingPass;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -68,7 +69,9 @@ final class TakeoverClearing implements Consumer<TermFence> {
         private final BlockingQueue<TermFence> waiting = new LinkedBlockingQueue<>();
         private final Consumer<List<TermFence>> work;
         private final Executor thread = Daemons.pool(
-                1, THREAD_IDLE_TIME, task -> Daemons.thread("highlander-fence", beans.getBeanClassLoader(), task));
+                1,
+                THREAD_IDLE_TIME,
+                task -> Daemons.thread("highlander-fence", beans.getBeanClassLoader(), Untraced.of(task)));
 
         Batches(Consumer<List<TermFence>> work) {
             this.work = work;
