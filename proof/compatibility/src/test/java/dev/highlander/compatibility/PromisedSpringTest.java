@@ -64,7 +64,7 @@ class PromisedSpringTest {
                 }
             }
         }
-        // The modules of the two lines can't be loaded together, so api.txt lacks them. They offer only configurations.
+        // The modules of the two lines can't be loaded together. They offer only configurations.
         for (Resource file : all("dev/highlander/spring/boot*/*.class")) {
             String name = classes.getMetadataReader(file).getClassMetadata().getClassName();
             try (InputStream bytes = file.getInputStream()) {
