@@ -41,7 +41,7 @@ def on_page_markdown(markdown, page, config, files):
 
 def search_settings(page):
     """Ranks the guides before the reference, and leaves out the pages that only mention a topic."""
-    if page.startswith("adr/") or page in ("README.md", "upgrading/older.md"):
+    if page.startswith("adr/") or page == "README.md":
         return {"exclude": True}
     return {"boost": 0.7} if page.startswith("reference/") else {}
 

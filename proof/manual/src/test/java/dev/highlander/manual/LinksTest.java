@@ -52,16 +52,16 @@ class LinksTest {
         Findings.assertNone(missing.stream());
     }
 
-    /** Messages and Javadoc name these places, and a released version can't follow when one moves. */
+    /** Messages and Javadoc of the previous release name these places, and can't follow when one moves. */
     @Test
-    void each_place_that_a_release_names_still_has_its_topic() {
+    void each_place_that_the_previous_release_names_still_has_its_topic() {
         Map<String, String> topics = Map.ofEntries(
-                Map.entry("spring-boot.md", "[Kotlin coroutines]("),
-                Map.entry("guarantees.md", "[What still halts the JVM]("),
                 Map.entry("coming-from.md", "# Locks outside of schedules\n"),
-                Map.entry("recipes.md", "# Quartz in Spring Boot\n"),
+                Map.entry("data.md", "# Fence transactions\n"),
                 Map.entry("getting-started.md", "java -jar"),
-                Map.entry("testing.md", "LocksContract"),
+                Map.entry("recipes.md", "# Quartz in Spring Boot\n"),
+                Map.entry("stop-in-time.md", "# When the JVM is halted\n"),
+                Map.entry("spring/loops.md", "# Kotlin coroutines\n"),
                 Map.entry("reference/flows.md", "# A poll at fixed times\n"),
                 Map.entry("reference/listeners.md", "# Debezium\n"),
                 Map.entry("reference/lock-services.md", "# Conditions\n"),
