@@ -88,7 +88,7 @@ final class Database implements AutoCloseable {
 
     /** Inserts the rows of {@code table} that releases have written. */
     void restore(Promises rows, String table) throws Exception {
-        List<String> inserts = rows.released().stream()
+        List<String> inserts = rows.recorded().stream()
                 .filter(line -> line.startsWith("insert into " + table + " "))
                 .toList();
         if (inserts.isEmpty()) {

@@ -60,7 +60,7 @@ class PromisedFilesTest {
     }
 
     private void restore(String kind) throws IOException {
-        for (String line : FILES.released()) {
+        for (String line : FILES.recorded()) {
             if (line.startsWith(kind)) {
                 String[] pathAndContent = line.split(" ", 2);
                 Path file = directory.resolve(pathAndContent[0]);
