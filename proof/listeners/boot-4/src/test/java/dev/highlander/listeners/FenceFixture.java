@@ -44,6 +44,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.jdbc.DataSourceBuilder;
+import org.springframework.core.io.DefaultResourceLoader;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
@@ -54,6 +55,9 @@ import org.springframework.transaction.support.TransactionTemplate;
 @ResourceLock("the log and the threads of the fence")
 abstract class FenceFixture {
     static final String BILL = "update orders set bills = bills + 1";
+
+    /** Tells the threads of these applications from those of other test classes, which run meanwhile and may block a pass for minutes. */
+    private static final ClassLoader LOADER = new ClassLoader(FenceFixture.class.getClassLoader()) {};
 
     final PostgresServer server = PostgresServer.shared(18);
     final Deque<AutoCloseable> opened = new ArrayDeque<>();
@@ -239,7 +243,8 @@ abstract class FenceFixture {
 
     static boolean hasThreadOfPass() {
         return Thread.getAllStackTraces().keySet().stream()
-                .anyMatch(thread -> thread.getName().equals("highlander-fence"));
+                .anyMatch(thread ->
+                        thread.getName().equals("highlander-fence") && LOADER.equals(thread.getContextClassLoader()));
     }
 
     /** Counts how many more round trips a read, a write and a transaction need in {@code term}. */
@@ -307,7 +312,7 @@ abstract class FenceFixture {
     /** An application that gets each key that it claims. */
     static SpringApplicationBuilder withLocks(Class<?>... sources) {
         FakeLocks locks = newLocks();
-        return new SpringApplicationBuilder(sources)
+        return new SpringApplicationBuilder(new DefaultResourceLoader(LOADER), sources)
                 .properties("highlander.when-stuck=halt", "spring.main.banner-mode=off")
                 .initializers(context ->
                         context.getBeanFactory().registerSingleton("locks", FenceableLocks.of(locks, "shop")));

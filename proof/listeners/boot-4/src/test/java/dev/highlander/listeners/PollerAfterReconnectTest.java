@@ -40,7 +40,8 @@ class PollerAfterReconnectTest {
         try (var context = new SpringApplicationBuilder(ListenerContract.Application.class, Flows.class)
                 .properties("highlander.url=" + ofLocks, "other=" + url, "highlander.lease=15s")
                 .properties("highlander.when-stuck=report", "spring.task.scheduling.pool.size=5")
-                .properties("spring.main.banner-mode=off")
+                // The fence's pass would wait for the full pool too, and could be taken for the second poll.
+                .properties("highlander.fence-transactions=false", "spring.main.banner-mode=off")
                 .run()) {
             Flows flows = context.getBean(Flows.class);
             List<Singleton> all = context.getBean(Highlander.class).singletons();
