@@ -20,9 +20,9 @@ public final class ReservationModel {
     static final String SURVIVES = "finishes a run, longer than L + P after its last check";
     static final String AT_ONCE = "finds no reservation, and starts", WAITED = "has waited, frees the key and starts";
     static final String PROVEN = "has proof of the end, frees the key and starts";
-    static final String WITHDRAWS = "sees an older node, and goes on unreserved",
-            YIELDS = "sees an older node, and begins its stop";
-    static final String OLD = "is older, and starts",
+    static final String WITHDRAWS = "sees an unmarked node, and goes on unreserved",
+            YIELDS = "sees an unmarked node, and begins its stop";
+    static final String OLD = "is unmarked, and starts",
             PUTS_BACK = "puts the lost reservation back",
             FORCED = "an operator frees the key";
     static final String CUT = "a run is cut before P";
@@ -108,7 +108,7 @@ public final class ReservationModel {
 
     final class Node {
         final int phase = field(2), settleAge = field(2), checkAge = field(3), runs = field(1);
-        /** Whether it relies on a reservation, how old its trust in it is, and whether its last look found no older node. */
+        /** Whether it relies on a reservation, how old its trust in it is, and whether its last look found no unmarked node. */
         final int relies = field(1), trustAge = field(3), isClear = field(1);
         /** Its write, and whether the text that it knows is the stored one. Texts never repeat, so a flag is enough. */
         final int write = field(2), writeAge = field(3), knows = field(1);
@@ -127,7 +127,7 @@ public final class ReservationModel {
     final int lock = field(2), last = field(2), reservedBy = field(2), hasLastEnded = field(1);
     /** A write whose sender no longer waits for it. The server may still execute it. */
     final int stray = field(2), strayBy = field(2);
-    /** Whether the record is missing or outdated, and whether the older node is off the list of connected nodes. */
+    /** Whether the record is missing or outdated, and whether the unmarked node is off the list of connected nodes. */
     final int isLost = field(1), isOldAway = field(1);
     /** How long the text has stood since a startable hold first saw it. No node's memory and no stored tally can say more. */
     final int isTallied = field(1), tally = field(3);
@@ -145,12 +145,12 @@ public final class ReservationModel {
         Arrays.setAll(nodes, n -> new Node());
     }
 
-    /** An older node neither makes a reservation nor reads one. */
+    /** An unmarked node neither makes a reservation nor reads one. */
     boolean isOld(int n) {
         return has("old") && n == 1;
     }
 
-    /** The other nodes may begin a run without a reservation, as a frequent job of 0.5.0 does. */
+    /** The other nodes may begin a run without a reservation, as a job with an outlast of 0 does. */
     boolean reservesEveryRun(int n) {
         return has("everyRun") && n == 0;
     }
@@ -160,7 +160,7 @@ public final class ReservationModel {
         return s[me.checkAge] <= L || (s[me.relies] == 1 && s[me.trustAge] <= L + P);
     }
 
-    /** Whether an older node has connected since the last look of this node. */
+    /** Whether an unmarked node has connected since the last look of this node. */
     boolean isUnaware(byte[] s, int n) {
         return has("old") && s[isOldAway] == 0 && s[nodes[n].isClear] == 1;
     }
@@ -173,7 +173,7 @@ public final class ReservationModel {
                 return true; // the holder looks before it loses its lock
             }
             if (isUnaware(s, n) && has("seenInSettle") && s[nodes[1].settleAge] == Q) {
-                return true; // the holder looks while the settle of the older node leaves time for a stop
+                return true; // the holder looks while the settle of the unmarked node leaves time for a stop
             }
             if (has("restores")
                     && s[isLost] == 1
@@ -194,12 +194,12 @@ public final class ReservationModel {
         for (int n = 0; n < nodes.length; n++) {
             if (isOld(n) && s[isOldAway] == 1) {
                 if (has("comes")) {
-                    step(n, "connects with an older version", with(s, isOldAway, 0));
+                    step(n, "connects without a mark", with(s, isOldAway, 0));
                 }
                 continue;
             }
             if (isOld(n) && s[nodes[n].phase] == STANDBY) {
-                step(n, "is older, and leaves", with(s, isOldAway, 1));
+                step(n, "is unmarked, and leaves", with(s, isOldAway, 1));
             }
             if (has("revives")) {
                 revival(s, n);
@@ -307,12 +307,12 @@ public final class ReservationModel {
     void look(byte[] s, int n) {
         Node me = nodes[n];
         if (has("old") && s[isOldAway] == 1) {
-            step(n, "sees no older node", with(s, me.isClear, 1));
+            step(n, "sees no unmarked node", with(s, me.isClear, 1));
         } else if (isUnaware(s, n)) {
             byte[] t = with(abandoned(s, n), me.isClear, 0);
             boolean hasLock = s[me.checkAge] <= L;
             if (s[me.relies] == 0 || has("keepsBesideOld") || (has("yieldsOnlyWithLock") && !hasLock)) {
-                step(n, "sees an older node", t);
+                step(n, "sees an unmarked node", t);
             } else if (hasLock) {
                 step(n, WITHDRAWS, with(t, me.relies, 0, me.trustAge, 0));
             } else {
