@@ -16,7 +16,9 @@ import javax.annotation.concurrent.GuardedBy;
  */
 final class OpenRuns {
     private static final int IN_ADVANCE = 32;
-    private static final long PAUSE_NANOS = 250_000_000L;
+
+    /** The guard hears of ended runs at most once in this time. */
+    private static final long END_REPORT_INTERVAL_NANOS = 250_000_000L;
 
     private final Guard guard;
 
@@ -62,7 +64,7 @@ final class OpenRuns {
     synchronized void tellEnds() {
         if (hasUntoldEnds && System.nanoTime() - quietUntil >= 0) {
             hasUntoldEnds = false;
-            quietUntil = System.nanoTime() + PAUSE_NANOS;
+            quietUntil = System.nanoTime() + END_REPORT_INTERVAL_NANOS;
             sendToGuard();
         }
     }

@@ -39,7 +39,7 @@ public final class FirstConnection {
 
     private final Duration limit;
     private final CompletableFuture<Optional<GivenUp>> decided = new CompletableFuture<>();
-    private final CompletableFuture<GivenUp> shutOut = new CompletableFuture<>();
+    private final CompletableFuture<GivenUp> lockFileDenied = new CompletableFuture<>();
     private volatile @Nullable Problem last;
     private volatile boolean isLate;
 
@@ -61,7 +61,7 @@ public final class FirstConnection {
         condition.problem().ifPresent(problem -> last = problem);
         String code = condition.problem().map(Problem::code).orElse("");
         if (!isLate && !limit.isZero() && code.equals(FILE_DENIED)) {
-            shutOut.complete(new GivenUp(ExitStatus.REFUSED, ""));
+            lockFileDenied.complete(new GivenUp(ExitStatus.REFUSED, ""));
         }
         if (condition.isReached()) {
             decided.complete(Optional.empty());
@@ -83,9 +83,12 @@ public final class FirstConnection {
                         + " --connect-timeout more time, or 0 to try for ever.")));
     }
 
-    /** Completes if the lock file of the key is denied within the limit. Lock files count as connected before it is opened. */
-    CompletableFuture<GivenUp> shutOut() {
-        return shutOut;
+    /**
+     * Completes if this user may not open the key's lock file, and the limit is not over yet. {@link #decided} can't report that, because
+     * lock files count as usable before the file of any key is opened.
+     */
+    CompletableFuture<GivenUp> lockFileDenied() {
+        return lockFileDenied;
     }
 
     /** Completes once, and always normally. The result is empty if the lock service can be used. */

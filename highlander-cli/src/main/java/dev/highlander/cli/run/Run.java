@@ -124,7 +124,7 @@ public final class Run {
         if (givenUp == null) {
             CompletableFuture<GivenUp> taken = ifFree.taken()
                     .thenApply(why -> taken(why, started))
-                    .applyToEither(firstConnection.shutOut(), first -> first)
+                    .applyToEither(firstConnection.lockFileDenied(), first -> first)
                     .applyToEither(doneElsewhere(started), first -> first);
             CompletableFuture.anyOf(closed, taken).join();
             givenUp = taken.getNow(null);

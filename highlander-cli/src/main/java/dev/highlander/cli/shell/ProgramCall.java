@@ -50,7 +50,8 @@ public record ProgramCall(String program, List<String> arguments) {
         List<ProgramCall> calls = new ArrayList<>();
         List<String> command = new ArrayList<>();
         boolean isRedirected = false;
-        // A split ends at the first comment, and keeps a line's continuation as a word.
+        // Remove comment lines and line continuations first, because ShellWord.split would drop everything after the
+        // first comment, and would take a continuation for a word.
         for (ShellWord word : ShellWord.split(script.replaceAll("(?m)^[ \t]*#.*|\\\\\n", ""))) {
             boolean redirects = !word.isWord() && word.text().matches(isRedirected ? "[<>&]" : "[<>]");
             if (word.isWord() && !isRedirected) {

@@ -54,8 +54,8 @@ class FirstConnectionTest {
         first.condition(denied, false);
         late.condition(denied, false);
 
-        assertThat(first.shutOut()).isCompletedWithValue(new GivenUp(ExitStatus.REFUSED, ""));
-        assertThat(late.shutOut()).isNotDone();
+        assertThat(first.lockFileDenied()).isCompletedWithValue(new GivenUp(ExitStatus.REFUSED, ""));
+        assertThat(late.lockFileDenied()).isNotDone();
     }
 
     @Test

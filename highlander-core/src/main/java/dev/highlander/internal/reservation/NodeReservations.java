@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * a write that waits for a dead server delays neither a start nor a look.
  */
 public final class NodeReservations implements AutoCloseable {
-    private static final int LEASES_BETWEEN_IDLE_LOOKS = 3;
+    private static final int LEASES_BETWEEN_PERIODIC_LOOKS = 3;
 
     final ReservationShelf shelf;
     final Agenda decisions;
@@ -74,7 +74,10 @@ public final class NodeReservations implements AutoCloseable {
     private final Map<Key, TallyMachine.Memory> waits = new HashMap<>();
 
     private long connectedAt;
-    private long idleLookAt;
+
+    /** When {@link #keepLooking} next lists the unmarked nodes. Each look for a run postpones it. */
+    private long nextPeriodicLookNanos;
+
     private boolean isReached = true;
 
     // Used on the thread of the preparations.
@@ -173,7 +176,7 @@ public final class NodeReservations implements AutoCloseable {
     }
 
     void listUnmarkedNodes(Consumer<List<String>> then, Consumer<String> failed) {
-        idleLookAt = time.nanos() + LEASES_BETWEEN_IDLE_LOOKS * lease.nanos();
+        nextPeriodicLookNanos = time.nanos() + LEASES_BETWEEN_PERIODIC_LOOKS * lease.nanos();
         looks.add(new Call<>("", then, failed));
     }
 
@@ -181,7 +184,7 @@ public final class NodeReservations implements AutoCloseable {
     public void keepLooking(BooleanSupplier hasJobs) {
         decisions.at(time.nanos() + lease.nanos(), () -> {
             keepLooking(hasJobs);
-            if (isReached && time.nanos() >= idleLookAt && hasJobs.getAsBoolean()) {
+            if (isReached && time.nanos() >= nextPeriodicLookNanos && hasJobs.getAsBoolean()) {
                 listUnmarkedNodes(names -> {}, why -> {}); // the lock service reports its own outage
             }
         });

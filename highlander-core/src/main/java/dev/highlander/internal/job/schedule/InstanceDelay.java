@@ -24,7 +24,10 @@ public final class InstanceDelay {
     /** Without this limit, daily deployments could put off a daily job for ever. A new job's first tick has the whole delay anyway. */
     private static final long MAX_WAIT_MILLIS = 300_000;
 
-    /** Marks the task of a job whose initial delay has this meaning. */
+    /**
+     * Marks the task of a job whose initial delay has this meaning. The setting is in the task's type, so code that wraps such a task must
+     * implement this too.
+     */
     public interface Marker {}
 
     private final JobTerm term;

@@ -54,8 +54,8 @@ record Downloads(AbstractInboundFileSynchronizer<?> synchronizer, Folder local) 
     }
 
     @Override
-    public boolean marksOnlyAfterwards() {
-        return local.marksOnlyAfterwards();
+    public boolean offersItemUntilHandled() {
+        return local.offersItemUntilHandled();
     }
 
     @Override

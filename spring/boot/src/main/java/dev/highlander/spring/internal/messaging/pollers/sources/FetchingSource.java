@@ -88,7 +88,7 @@ interface FetchingSource {
     }
 
     /** Whether a second poll may get the item in progress, because only the application marks or removes it. */
-    boolean marksOnlyAfterwards();
+    boolean offersItemUntilHandled();
 
     /** Says how this source can still strand or repeat work, and the cure. {@code hasExecutor} is about its poller. */
     Optional<String> warning(boolean hasExecutor);

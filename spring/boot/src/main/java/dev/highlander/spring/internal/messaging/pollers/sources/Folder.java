@@ -62,7 +62,7 @@ record Folder(Object source) implements FetchingSource {
 
     /** A watch service offers a file once for each event. */
     @Override
-    public boolean marksOnlyAfterwards() {
+    public boolean offersItemUntilHandled() {
         return !filters().remembers() && Boolean.FALSE.equals(call(source, FOLDER_IS_WATCHED));
     }
 

@@ -37,7 +37,7 @@ final class Leftovers {
         this.sendNext = sendNext;
         source.fetches(); // so that an unknown version fails now, and not in a stop
         Optional<String> warning =
-                hasExecutor && source.marksOnlyAfterwards() ? Optional.of(REPEATS) : source.warning(hasExecutor);
+                hasExecutor && source.offersItemUntilHandled() ? Optional.of(REPEATS) : source.warning(hasExecutor);
         warning.ifPresent(text -> Receiver.LOG.log(Level.WARNING, origin + " " + text));
     }
 

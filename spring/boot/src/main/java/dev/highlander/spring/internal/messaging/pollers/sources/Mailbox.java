@@ -34,7 +34,7 @@ record Mailbox(Object receiver, Collection<Object> mails) implements FetchingSou
 
     /** Spring's own search leaves out the mails that it has fetched, even if they are unread. POP3 has no marks. */
     @Override
-    public boolean marksOnlyAfterwards() {
+    public boolean offersItemUntilHandled() {
         if (!RECEIVER.isInstance(receiver)
                 || require(receiver, RECEIVER_DELETES).equals(true)) {
             return false;

@@ -26,7 +26,7 @@ public final class Sources {
     private final List<ImapIdle> idleAdapters = new ArrayList<>();
     private final List<Leftovers> leftovers = new ArrayList<>();
     private final List<DownloadStop> downloads = new ArrayList<>();
-    private final Set<AbstractEndpoint> markingAfterwards = new HashSet<>();
+    private final Set<AbstractEndpoint> offeringUntilHandled = new HashSet<>();
 
     /** {@code owner} is the name of the bean or role. */
     public Sources(
@@ -82,8 +82,8 @@ public final class Sources {
             SourcePollingChannelAdapter adapter, FetchingSource source, BooleanSupplier isSynchronous) {
         Poller poller = pollerOf.apply(adapter);
         leftovers.add(Leftovers.of(owner, adapter, poller, source, isSynchronous));
-        if (source.marksOnlyAfterwards()) {
-            markingAfterwards.add(adapter);
+        if (source.offersItemUntilHandled()) {
+            offeringUntilHandled.add(adapter);
         }
         if (source instanceof Downloads fetch && fetch.canEndEarly()) {
             downloads.add(new DownloadStop(poller, fetch, pollGate, holdsKey, beans));
@@ -96,7 +96,7 @@ public final class Sources {
 
     /** Whether the source of {@code endpoint} would give the item in progress to a second poll. */
     public boolean offersItemInProgress(AbstractEndpoint endpoint) {
-        return markingAfterwards.contains(endpoint);
+        return offeringUntilHandled.contains(endpoint);
     }
 
     /** Lets the adapters for IMAP IDLE begin no further fetch. */

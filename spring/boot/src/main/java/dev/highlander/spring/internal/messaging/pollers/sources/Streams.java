@@ -68,7 +68,7 @@ record Streams(Object source) implements FetchingSource {
     }
 
     @Override
-    public boolean marksOnlyAfterwards() {
+    public boolean offersItemUntilHandled() {
         return !filters().remembers();
     }
 }
