@@ -249,16 +249,16 @@ class ArchitectureTest {
         return type.getName().replaceFirst("\\$.*", "");
     }
 
-    /** Each such call ties a value and its reader into a cycle. These are released, so they have to stay. */
+    /** Each such call ties a value and its reader into a cycle. The manual shows these, so they stay. */
     @Test
-    void only_six_public_values_call_an_internal_reader() {
+    void only_two_public_values_call_an_internal_reader() {
         assertThat(CORE.stream()
                         .filter(resideInAnyPackage(TOP, TOP + ".job").and(not(belongToAnyOf(Highlander.class))))
                         .flatMap(type -> type.getAccessesFromSelf().stream())
                         .filter(call -> resideInAnyPackage(REQUEST, STATUS, JOB + ".request")
                                 .test(call.getTargetOwner()))
                         .map(call -> call.getOriginOwner().getSimpleName()))
-                .containsOnly("Compliance", "Handover", "JobStatus", "Location", "Standstill", "Status");
+                .containsOnly("JobStatus", "Status");
     }
 
     @Test
@@ -406,8 +406,6 @@ class ArchitectureTest {
                 TOP + ".State",
                 TOP + ".Reason",
                 LOCATION + ".ReportedLocation",
-                TOP + ".Handover",
-                TOP + ".Handover$Outcome",
                 TOP + ".Standstill",
                 TOP + ".Standstill$Kind",
                 REQUEST + ".KnownStandstills",

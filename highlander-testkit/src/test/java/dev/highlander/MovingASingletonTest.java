@@ -37,19 +37,12 @@ class MovingASingletonTest extends NodesOfOneMachine {
         return last;
     }
 
-    @SuppressWarnings("deprecation") // the result of 0.2.0
-    private static Handover done(Callable<Handover> request) throws Exception {
-        return ask(request, handover -> handover.outcome() == Handover.Outcome.DONE);
-    }
-
-    @SuppressWarnings("deprecation") // the result of 0.2.0
-    private static Compliance obeyed(Callable<Compliance> request) throws Exception {
-        return ask(request, compliance -> !compliance.nodes().isEmpty());
+    private static Receipt done(Callable<Receipt> request) throws Exception {
+        return ask(request, receipt -> receipt.outcome() == Receipt.Outcome.DONE);
     }
 
     @Test
     @Execution(CONCURRENT)
-    @SuppressWarnings("deprecation") // tests the method and the result of 0.2.0
     void any_node_can_ask_the_holder_to_step_down() throws Exception {
         Singleton a = relay("a");
         assertThat(a.awaitRunning(TIMEOUT)).isTrue();
@@ -57,7 +50,7 @@ class MovingASingletonTest extends NodesOfOneMachine {
 
         Highlander c = node("c");
 
-        assertThat(done(() -> c.stepDown("relay")).node()).contains("a");
+        assertThat(done(() -> c.request(Request.stepDown("relay"))).nodes()).contains("a");
 
         assertThat(b.awaitRunning(TIMEOUT)).isTrue();
         assertThat(a.isRunning()).isFalse();
@@ -66,7 +59,6 @@ class MovingASingletonTest extends NodesOfOneMachine {
 
     @Test
     @Execution(CONCURRENT)
-    @SuppressWarnings("deprecation") // tests the method and the result of 0.2.0
     void a_singleton_moves_to_the_node_that_is_named_and_passes_over_all_others() throws Exception {
         List<Singleton> all = new ArrayList<>();
         for (String name : List.of("a", "b", "c", "d")) {
@@ -74,7 +66,8 @@ class MovingASingletonTest extends NodesOfOneMachine {
             assertThat(all.get(0).awaitRunning(TIMEOUT)).isTrue();
         }
 
-        assertThat(done(() -> nodes.get(1).move("relay", "d")).node()).contains("d");
+        assertThat(done(() -> nodes.get(1).request(Request.move("relay", "d"))).nodes())
+                .contains("d");
 
         assertThat(all.get(3).awaitRunning(TIMEOUT)).isTrue();
         assertThat(all.subList(0, 3)).noneMatch(Singleton::isRunning);
@@ -82,13 +75,12 @@ class MovingASingletonTest extends NodesOfOneMachine {
 
     @Test
     @Execution(CONCURRENT)
-    @SuppressWarnings("deprecation") // tests the method and the result of 0.2.0
     void a_paused_key_runs_nowhere_until_it_is_resumed() throws Exception {
         Singleton a = relay("a");
         assertThat(a.awaitRunning(TIMEOUT)).isTrue();
         Highlander c = node("c");
 
-        Compliance paused = obeyed(() -> c.pause("relay"));
+        Receipt paused = done(() -> c.request(Request.pause("relay")));
 
         assertThat(paused.busy()).isEmpty();
         assertThat(paused.lasting()).isTrue();
@@ -97,7 +89,7 @@ class MovingASingletonTest extends NodesOfOneMachine {
         Singleton other = nodes.get(0).start(ChildSpec.service("other", () -> () -> {}));
         assertThat(other.awaitRunning(TIMEOUT)).isTrue();
 
-        Compliance unused = obeyed(() -> c.resume("relay"));
+        Receipt unused = done(() -> c.request(Request.resume("relay")));
         assertThat(a.awaitRunning(TIMEOUT)).isTrue();
     }
 
@@ -126,12 +118,11 @@ class MovingASingletonTest extends NodesOfOneMachine {
 
     @Test
     @Execution(CONCURRENT)
-    @SuppressWarnings("deprecation") // tests the method and the result of 0.2.0
     void nothing_moves_to_a_node_that_does_not_wait_for_the_key() throws Exception {
         Singleton a = relay("a");
         assertThat(a.awaitRunning(TIMEOUT)).isTrue();
 
-        assertThat(node("b").move("relay", "b").outcome()).isEqualTo(Handover.Outcome.NOT_WAITING);
+        assertThat(node("b").request(Request.move("relay", "b")).outcome()).isEqualTo(Receipt.Outcome.NOT_DONE);
 
         assertThat(a.isRunning()).isTrue();
     }

@@ -28,7 +28,6 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-@SuppressWarnings("deprecation") // also covers the released list of holders
 class LocalLocksTest {
     private static final Key KEY = Key.of("mail-relay");
 
@@ -83,7 +82,7 @@ class LocalLocksTest {
         LocalLocks second = locks("second");
         Heard waiting = claim(second, KEY);
         second.holder(KEY).toCompletableFuture().get();
-        second.holders().toCompletableFuture().get();
+        second.keyDirectory().orElseThrow().read();
         waiting.claim.withdraw();
         second.close();
 
@@ -329,13 +328,16 @@ class LocalLocksTest {
         opened.add(elsewhere);
         claim(elsewhere, Key.of("theirs")).startable();
 
-        assertThat(locks.holders().toCompletableFuture().get())
-                .extracting(holding -> holding.key() + " " + holding.holder().node())
+        assertThat(locks.keyDirectory().orElseThrow().read())
+                .extracting(entry ->
+                        entry.key() + " " + entry.holder().orElseThrow().node())
                 .containsExactly("#-3 us", "#1:2 us", "mail-relay us");
-        assertThat(elsewhere.holders().toCompletableFuture().get())
-                .extracting(holding -> holding.key() + " " + holding.holder().node())
+        assertThat(elsewhere.keyDirectory().orElseThrow().read())
+                .extracting(entry ->
+                        entry.key() + " " + entry.holder().orElseThrow().node())
                 .containsExactly("#-3 us", "#1:2 us", "theirs them");
-        Holder holder = locks.holders().toCompletableFuture().get().get(2).holder();
+        Holder holder =
+                locks.keyDirectory().orElseThrow().read().get(2).holder().orElseThrow();
         assertThat(holder.address()).contains("pid " + ProcessHandle.current().pid());
         assertThat(holder.since().orElseThrow()).isBetween(Instant.now().minusSeconds(60), Instant.now());
     }

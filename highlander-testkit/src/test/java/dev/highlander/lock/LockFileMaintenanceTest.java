@@ -28,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
  * A process silently loses its lock on a file when it closes any descriptor of that file, as it might when it gives the file a new
  * time. So another process checks the lock after each thing that a holder's process does to lock files.
  */
-@SuppressWarnings("deprecation") // also covers the released list of holders
 @Tag("thorough")
 class LockFileMaintenanceTest {
     private static final Key KEY = Key.of("mail-relay");
@@ -91,8 +90,7 @@ class LockFileMaintenanceTest {
     @Test
     void questions_cost_no_lock() throws Exception {
         assertThat(locks.holder(KEY)).isNotNull();
-        assertThat(locks.holders()).isNotNull();
-        time.runUntilIdle();
+        assertThat(OtherProcess.listKeys(locks, time)).isNotEmpty();
 
         assertThat(outside.ask("mail-relay")).isEqualTo("us");
     }

@@ -15,11 +15,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** A process, or a part of this one that has its own copies of all classes, which holds a key or says who does. */
-@SuppressWarnings("deprecation") // also covers the released list of holders
 public final class OtherProcess implements AutoCloseable {
     private final Process process;
     private final BufferedReader out;
@@ -150,7 +151,7 @@ public final class OtherProcess implements AutoCloseable {
             public void lost(Hold hold, Loss why) {}
         };
         List<Claim> claims = List.of(locks.claim(Key.of(key), claimant), locks.claim(Key.of("another"), claimant));
-        var unused = List.of(locks.holder(Key.of(key)), locks.holders());
+        var unused = List.of(locks.holder(Key.of(key)), listKeys(locks, time));
         time.advance(Duration.ofMinutes(61));
         if (holds.size() != 1) {
             throw new IllegalStateException(holds.size() + " keys were granted, not one.");
@@ -195,5 +196,21 @@ public final class OtherProcess implements AutoCloseable {
             problems.close();
             locks.close();
         };
+    }
+
+    /** Reads the directory on another thread, because the reading waits for work that only a turn of {@code time} runs. */
+    static List<KeyDirectory.Entry> listKeys(LocalLocks locks, ManualTime time) {
+        FutureTask<List<KeyDirectory.Entry>> reading =
+                new FutureTask<>(locks.keyDirectory().orElseThrow()::read);
+        new Thread(reading).start();
+        while (!reading.isDone()) {
+            time.runUntilIdle();
+            Thread.yield();
+        }
+        try {
+            return reading.get();
+        } catch (InterruptedException | ExecutionException e) {
+            throw new IllegalStateException(e);
+        }
     }
 }

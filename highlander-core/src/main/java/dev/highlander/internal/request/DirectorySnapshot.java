@@ -44,10 +44,6 @@ public record DirectorySnapshot(KeyDirectory directory, List<Entry> keys, Roster
         return access.node().isPresent() ? attempt(access.keys()) : of(access.keys());
     }
 
-    static DirectorySnapshot of(Optional<KeyDirectory> directory) throws InterruptedException {
-        return directory.isPresent() ? attempt(directory.get()) : NONE;
-    }
-
     /** Like {@link #of(KeyDirectory)}, but a failure becomes the {@link #gap}. A request needs no directory to have its effect. */
     static DirectorySnapshot attempt(KeyDirectory directory) throws InterruptedException {
         try {

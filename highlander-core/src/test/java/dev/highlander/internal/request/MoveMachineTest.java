@@ -2,7 +2,8 @@ package dev.highlander.internal.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.highlander.Handover;
+import dev.highlander.internal.request.MoveMachine.Outcome;
+import dev.highlander.internal.request.MoveMachine.Result;
 import dev.highlander.internal.request.MoveMessage.Contenders;
 import dev.highlander.internal.request.MoveMessage.Contends;
 import dev.highlander.internal.request.MoveMessage.Leave;
@@ -13,7 +14,6 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Each test is the side of whoever asks. Nodes a, b and c answer as the test says. */
-@SuppressWarnings("deprecation") // the result is that of 0.2.0
 class MoveMachineTest {
     private static final Key KEY = Key.of("relay");
     private static final long TIMEOUT = 100 * MoveMachine.ROUND_NANOS;
@@ -45,8 +45,8 @@ class MoveMachineTest {
         return hear(machine, heard);
     }
 
-    private static Handover.Outcome outcome(MoveMachine machine) {
-        return machine.result().map(Handover::outcome).orElse(null);
+    private static Outcome outcome(MoveMachine machine) {
+        return machine.result().map(Result::outcome).orElse(null);
     }
 
     @Test
@@ -59,7 +59,7 @@ class MoveMachineTest {
         assertThat(machine.result()).isEmpty();
 
         assertThat(hear(machine, says("a", Share.LEAVES))).isEmpty();
-        assertThat(machine.result()).contains(new Handover(Handover.Outcome.DONE, Optional.of("a"), List.of("b", "a")));
+        assertThat(machine.result()).contains(new Result(Outcome.DONE, Optional.of("a"), List.of("b", "a")));
     }
 
     @Test
@@ -71,7 +71,7 @@ class MoveMachineTest {
         assertThat(nextRound(machine)).containsExactly(new Contenders(KEY), leave("a", MoveMachine.STEP_DOWN_NANOS));
         assertThat(hear(machine, says("b", Share.HAS))).isEmpty();
 
-        assertThat(machine.result().flatMap(Handover::node)).contains("a");
+        assertThat(machine.result().flatMap(Result::node)).contains("a");
     }
 
     @Test
@@ -85,7 +85,7 @@ class MoveMachineTest {
         assertThat(machine.result()).isEmpty();
         now++;
         hear(machine);
-        assertThat(machine.result()).contains(new Handover(Handover.Outcome.NOT_HELD, Optional.empty(), List.of("b")));
+        assertThat(machine.result()).contains(new Result(Outcome.NOT_HELD, Optional.empty(), List.of("b")));
     }
 
     @Test
@@ -97,7 +97,7 @@ class MoveMachineTest {
         now += TIMEOUT;
         assertThat(machine.wakeAt()).isLessThanOrEqualTo(now);
         hear(machine);
-        assertThat(outcome(machine)).isEqualTo(Handover.Outcome.LATE);
+        assertThat(outcome(machine)).isEqualTo(Outcome.LATE);
     }
 
     @Test
@@ -117,8 +117,7 @@ class MoveMachineTest {
                         leave("b", MoveMachine.MAKE_WAY_NANOS));
 
         assertThat(hear(machine, says("c", Share.HAS))).containsExactly(leave("a", 0), leave("b", 0));
-        assertThat(machine.result())
-                .contains(new Handover(Handover.Outcome.DONE, Optional.of("c"), List.of("a", "b", "c")));
+        assertThat(machine.result()).contains(new Result(Outcome.DONE, Optional.of("c"), List.of("a", "b", "c")));
     }
 
     @Test
@@ -133,7 +132,7 @@ class MoveMachineTest {
 
             now += MoveMachine.ANSWER_NANOS;
             assertThat(hear(machine)).containsExactly(new Contenders(KEY));
-            assertThat(outcome(machine)).as("%s", share).isEqualTo(Handover.Outcome.NOT_WAITING);
+            assertThat(outcome(machine)).as("%s", share).isEqualTo(Outcome.NOT_WAITING);
         }
     }
 
@@ -150,7 +149,7 @@ class MoveMachineTest {
             }
         }
 
-        assertThat(outcome(machine)).isEqualTo(Handover.Outcome.NOT_WAITING);
+        assertThat(outcome(machine)).isEqualTo(Outcome.NOT_WAITING);
         assertThat(last).isLessThan(7 + MoveMachine.ANSWER_NANOS);
     }
 
@@ -163,7 +162,7 @@ class MoveMachineTest {
             nextRound(machine, says("a", Share.LEAVES), says("c", Share.WAITS));
         }
 
-        assertThat(outcome(machine)).isEqualTo(Handover.Outcome.LATE);
+        assertThat(outcome(machine)).isEqualTo(Outcome.LATE);
         assertThat(now).isEqualTo(7 + TIMEOUT);
     }
 
@@ -184,6 +183,6 @@ class MoveMachineTest {
         assertThat(hear(machine, says("a", Share.HAS), says("web:42", Share.WAITS)))
                 .containsExactly(new Leave("id-a", KEY, MoveMachine.MAKE_WAY_NANOS, "anna", "web:42"));
         hear(machine, says("web:42", Share.HAS));
-        assertThat(machine.result().flatMap(Handover::node)).contains("web:42");
+        assertThat(machine.result().flatMap(Result::node)).contains("web:42");
     }
 }

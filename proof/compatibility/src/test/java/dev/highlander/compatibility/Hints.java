@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.highlander.Request;
 import dev.highlander.Standstill;
 import dev.highlander.Standstill.Kind;
+import dev.highlander.internal.request.DirectorySnapshot;
 import dev.highlander.internal.request.Requester;
 import dev.highlander.internal.status.StatusReader;
 import dev.highlander.lock.Locks;
@@ -12,7 +13,6 @@ import dev.highlander.lock.Subscription;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -74,7 +74,8 @@ final class Hints implements AutoCloseable {
                 .pollDelay(Duration.ZERO)
                 .atMost(Duration.ofSeconds(TIMEOUT_SECONDS))
                 .ignoreExceptions() // while the node connects again after a pause
-                .until(() -> anna.comply(request.force(), Optional.empty()).lasting());
+                .until(() ->
+                        anna.change(request.force(), DirectorySnapshot.NONE).lasting());
     }
 
     /** Gives the notes of {@link #keepNotes} a fixed time, and removes their stamps, which 0.2.0 ignores. */

@@ -7,12 +7,9 @@ import dev.highlander.Singleton;
 import dev.highlander.Term;
 import dev.highlander.WhenStuck;
 import dev.highlander.lock.Key;
+import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.Lease;
-import dev.highlander.lock.Namespace;
 import dev.highlander.lock.Node;
-import dev.highlander.postgres.DatabaseUrl;
-import dev.highlander.postgres.KeyStatus;
-import dev.highlander.postgres.PostgresDirectory;
 import dev.highlander.postgres.PostgresLedger;
 import dev.highlander.postgres.PostgresLocks;
 import java.net.InetAddress;
@@ -35,7 +32,6 @@ import org.postgresql.PGNotification;
 
 /** The locks and notifications of a node, as nodes of other versions see them in their database. */
 @Execution(ExecutionMode.CONCURRENT)
-@SuppressWarnings("deprecation") // also covers the released directory, which delegates
 @Tag("thorough")
 class PromisedDatabaseTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -114,9 +110,9 @@ class PromisedDatabaseTest {
         }
     }
 
-    private static boolean isShownAsRunning(String url) {
-        return PostgresDirectory.read(DatabaseUrl.parse(url), Namespace.DEFAULT, TIMEOUT).stream()
-                .anyMatch(relay -> relay.state() == KeyStatus.State.RUNNING);
+    private static boolean isShownAsRunning(String url) throws InterruptedException {
+        return PostgresLocks.builder().url(url).keyDirectory().read().stream()
+                .anyMatch(relay -> relay.state() == KeyDirectory.State.RUNNING);
     }
 
     private static String withoutChance(String payload) {

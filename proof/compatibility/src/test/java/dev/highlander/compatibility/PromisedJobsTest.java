@@ -13,6 +13,7 @@ import dev.highlander.internal.job.record.JobRecord.Ending;
 import dev.highlander.internal.job.record.KeyRecords;
 import dev.highlander.internal.job.record.LastOutput;
 import dev.highlander.internal.job.record.RecordChain;
+import dev.highlander.internal.request.DirectorySnapshot;
 import dev.highlander.internal.request.Requester;
 import dev.highlander.internal.reservation.Reservation;
 import dev.highlander.internal.reservation.WaitTally;
@@ -179,7 +180,7 @@ class PromisedJobsTest {
                     .until(
                             () -> {
                                 var unused =
-                                        anna.comply(Request.pause("mail relay").force(), Optional.empty());
+                                        anna.change(Request.pause("mail relay").force(), DirectorySnapshot.NONE);
                                 return database.rows("highlander_jobs", Map.of()).stream()
                                         .filter(row -> row.contains("anna"))
                                         .map(row -> row.replaceFirst(

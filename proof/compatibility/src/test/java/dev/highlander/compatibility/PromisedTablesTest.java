@@ -8,10 +8,12 @@ import dev.highlander.Singleton;
 import dev.highlander.Term;
 import dev.highlander.WhenStuck;
 import dev.highlander.embedded.Ports;
-import dev.highlander.jdbc.JdbcDirectory;
 import dev.highlander.jdbc.JdbcLocks;
 import dev.highlander.jdbc.JdbcSchema;
+import dev.highlander.jdbc.internal.connection.UrlConnector;
+import dev.highlander.jdbc.internal.sql.TableDirectory;
 import dev.highlander.lock.Key;
+import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Namespace;
 import dev.highlander.lock.Node;
@@ -20,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
@@ -33,7 +36,6 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The tables of {@link JdbcLocks}: their definitions for each database, and the rows that nodes write. */
 @Execution(ExecutionMode.CONCURRENT)
-@SuppressWarnings("deprecation") // also covers the released directory, which delegates
 @Tag("thorough")
 class PromisedTablesTest {
     private static final Promises ROWS = Promises.in("sql-rows.txt");
@@ -109,8 +111,12 @@ class PromisedTablesTest {
                 database.restore(ROWS, "highlander_" + table);
             }
 
-            assertThat(new JdbcDirectory(database.url()).glance(Namespace.DEFAULT))
-                    .extracting(JdbcDirectory.Held::key, held -> held.holder().node())
+            assertThat(new TableDirectory(new UrlConnector(database.url(), new Properties()), null, false)
+                            .of(Namespace.DEFAULT)
+                            .glance())
+                    .extracting(
+                            KeyDirectory.Entry::key,
+                            held -> held.holder().orElseThrow().node())
                     .containsExactly(tuple(KEY, "node-\u00e4"));
             try (JdbcLocks locks = connect(database);
                     Hints hints = new Hints(locks)) {

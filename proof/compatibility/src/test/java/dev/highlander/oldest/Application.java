@@ -1,8 +1,7 @@
 package dev.highlander.oldest;
 
-import dev.highlander.lock.Namespace;
 import dev.highlander.postgres.DatabaseUrl;
-import dev.highlander.postgres.PostgresDirectory;
+import dev.highlander.postgres.PostgresLocks;
 import dev.highlander.spring.ClusterSingleton;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,7 +13,6 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import javax.sql.DataSource;
@@ -28,7 +26,6 @@ import org.springframework.scheduling.annotation.Scheduled;
 /** Runs a scheduled singleton with the application's pool, prints what the actuator and a {@code postgres://} URL show, and ends. */
 @EnableAutoConfiguration
 @EnableScheduling
-@SuppressWarnings("deprecation") // also covers the released directory, which delegates
 class Application {
     private final CountDownLatch ran = new CountDownLatch(1);
     private final DataSource pool;
@@ -58,7 +55,10 @@ class Application {
             post("pause", actuator + "highlander", "{\"action\": \"pause\", \"name\": \"reports\"}");
             post("step-down", actuator + "highlander/reports", "{\"standAside\": \"1h\"}");
             String url = settings.getRequiredProperty("libpq.url");
-            PostgresDirectory.read(DatabaseUrl.parse(url), Namespace.DEFAULT, Duration.ofMinutes(1))
+            PostgresLocks.builder()
+                    .url(url)
+                    .keyDirectory()
+                    .read()
                     .forEach(status -> System.out.println("directory: " + status));
             try {
                 DatabaseUrl accepted = DatabaseUrl.parse(url, Map.of("PGREQUIREAUTH", "scram-sha-256"));

@@ -7,8 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Key;
+import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Messages;
+import dev.highlander.lock.Namespace;
 import dev.highlander.lock.Node;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -39,7 +41,6 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Nodes with real sockets. */
 @Tag("thorough")
-@SuppressWarnings("deprecation") // also covers the released directory, which delegates
 @Execution(ExecutionMode.CONCURRENT)
 class ClusterOverTcpTest {
     private static final Key KEY = Key.of("job");
@@ -263,16 +264,18 @@ class ClusterOverTcpTest {
         ClusterBuilder outside = ClusterLocks.builder().peers(known);
         Duration timeout = Duration.ofSeconds(10);
 
-        awaitAnswer(() -> assertThat(outside.secret(SECRET).directory(cluster, timeout))
+        awaitAnswer(() -> assertThat(
+                        outside.secret(SECRET).keyDirectory(cluster).read())
                 .singleElement()
                 .satisfies(status -> {
-                    assertThat(status.waiting()).contains("node-1");
+                    assertThat(status.waiting().orElseThrow()).contains("node-1");
                     assertThat(status.key()).isEqualTo(KEY);
-                    assertThat(status.state()).isEqualTo(KeyStatus.State.RUNNING);
+                    assertThat(status.state()).isEqualTo(KeyDirectory.State.RUNNING);
                     assertThat(status.holder().orElseThrow().node()).isEqualTo("node-0");
                     assertThat(status.holder().orElseThrow().address()).contains("127.0.0.1:" + ports.get(0));
                 }));
-        assertThatThrownBy(() -> outside.secret(WRONG_SECRET).directory(cluster, Duration.ofMillis(300)))
+        assertThatThrownBy(
+                        () -> outside.secret(WRONG_SECRET).keyDirectory(cluster).read())
                 .isInstanceOf(UnavailableException.class)
                 .hasMessageContaining(known + " does not answer");
         Messages ofFirst = first.messages().orElseThrow();
@@ -296,9 +299,10 @@ class ClusterOverTcpTest {
     void somebody_outside_connects_three_times_to_a_member_that_closes_each_connection() throws Exception {
         try (ServerSocket member = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             member.setSoTimeout(120_000);
-            ClusterBuilder outside = ClusterLocks.builder().peers("127.0.0.1:" + member.getLocalPort());
-            FutureTask<List<KeyStatus>> asking =
-                    new FutureTask<>(() -> outside.directory(cluster, Duration.ofHours(1)));
+            List<HostPort> addresses = List.of(HostPort.parse("peer", "127.0.0.1:" + member.getLocalPort()));
+            KeyDirectory outside = new RemoteDirectory(
+                    Namespace.DEFAULT, () -> new StatusFormat(cluster, null), () -> addresses, Duration.ofHours(1));
+            FutureTask<List<KeyDirectory.Entry>> asking = new FutureTask<>(outside::read);
             new Thread(asking).start();
 
             for (int i = 0; i < 3; i++) {

@@ -29,7 +29,6 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** A visitor must be able to name the members that have not answered, including those that claim no key. */
 @Tag("thorough")
 @Execution(ExecutionMode.CONCURRENT)
-@SuppressWarnings("deprecation") // tests methods that are deprecated for applications
 class VisitorAndSilentMembersTest {
     private final String cluster = "silent-" + UUID.randomUUID();
     private final List<Integer> ports = FreePorts.of(3);

@@ -8,11 +8,7 @@ import dev.highlander.internal.job.record.KeyRecords;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.JobRecords;
-import dev.highlander.lock.LockSettings;
 import dev.highlander.lock.LocksUnavailableException;
-import dev.highlander.spi.LockService;
-import dev.highlander.spi.LockServiceProvider.Context;
-import dev.highlander.spi.LockServices;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -30,7 +26,6 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The table of jobs and its connection, on H2. The contract covers the records themselves. */
 @Execution(ExecutionMode.CONCURRENT)
-@SuppressWarnings("deprecation") // the former methods for visitors must still reach the access
 @Tag("slow")
 final class JobRecordsTest {
     private static final String ID = UUID.randomUUID().toString();
@@ -55,10 +50,6 @@ final class JobRecordsTest {
                         .split("; ", -1));
     }
 
-    private static LockService visitorOf(String url) {
-        return LockServices.of(Context.PLAIN).find(LockSettings.of(url));
-    }
-
     /** A pool that waits for ever unless a test says otherwise, and that resets nothing. */
     private BasicDataSource pool(int size) {
         BasicDataSource pool = new BasicDataSource();
@@ -72,7 +63,7 @@ final class JobRecordsTest {
     @Test
     void a_node_adds_the_table_to_those_of_an_earlier_version_but_a_visitor_does_not() throws Exception {
         Administrator.execute(administrator, "drop table highlander_job");
-        assertThat(visitorOf(database).visitJobRecords(JobRecords::absence)).isPresent();
+        assertThat(Visitor.of(database).withJobRecords(JobRecords::absence)).isPresent();
 
         try (JdbcLocks locks = JdbcLocks.connect(database)) {
             awaitConnection(locks);
@@ -80,7 +71,7 @@ final class JobRecordsTest {
             assertThat(locks.jobRecords().replace(ID, "", "text")).isTrue();
         }
 
-        assertThat(visitorOf(database).visitJobRecords(JobRecords::readAll)).isEqualTo(Map.of(ID, "text"));
+        assertThat(Visitor.of(database).withJobRecords(JobRecords::readAll)).isEqualTo(Map.of(ID, "text"));
     }
 
     @Test
@@ -106,7 +97,7 @@ final class JobRecordsTest {
     void a_visitor_without_rights_who_has_to_write_gets_the_whole_grant_at_once() throws Exception {
         Administrator.execute(administrator, "revoke all on highlander_job from " + JdbcContract.USER);
 
-        assertThatThrownBy(() -> visitorOf(ordinary).visitJobRecords(records -> KeyRecords.require(records, "It")))
+        assertThatThrownBy(() -> Visitor.of(ordinary).withJobRecords(records -> KeyRecords.require(records, "It")))
                 .hasMessageContaining("grant select, insert, update, delete on");
     }
 
@@ -115,8 +106,8 @@ final class JobRecordsTest {
         Administrator.execute(
                 administrator, "revoke insert, update, delete on highlander_job from " + JdbcContract.USER);
 
-        assertThat(visitorOf(ordinary).visitJobRecords(JobRecords::absence)).isEmpty();
-        assertThatThrownBy(() -> visitorOf(ordinary).visitJobRecords(records -> records.replace(ID, "", "text")))
+        assertThat(Visitor.of(ordinary).withJobRecords(JobRecords::absence)).isEmpty();
+        assertThatThrownBy(() -> Visitor.of(ordinary).withJobRecords(records -> records.replace(ID, "", "text")))
                 .hasMessageContaining("grant select, insert, update, delete on \"PUBLIC\".highlander_job to ORDINARY");
     }
 
@@ -203,7 +194,7 @@ final class JobRecordsTest {
 
     @Test
     void a_pool_of_one_connection_does_not_hide_records_that_the_node_may_use() throws Exception {
-        assertThat(visitorOf(database).<Boolean>visitJobRecords(records -> records.replace(ID, "", "text")))
+        assertThat(Visitor.of(database).<Boolean>withJobRecords(records -> records.replace(ID, "", "text")))
                 .isTrue();
         Administrator.execute(administrator, "revoke update on highlander_job from " + JdbcContract.USER);
         try (BasicDataSource pool = pool(1)) {

@@ -7,10 +7,7 @@ import dev.highlander.embedded.MySqlServer;
 import dev.highlander.embedded.MySqlServer.Make;
 import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.Key;
-import dev.highlander.lock.LockSettings;
 import dev.highlander.lock.LocksUnavailableException;
-import dev.highlander.spi.LockServiceProvider.Context;
-import dev.highlander.spi.LockServices;
 import dev.highlander.spi.OutputStore;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -22,7 +19,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The table of output: who creates it, who may use it, and when its rows expire. The contract covers the output itself. */
-@SuppressWarnings("deprecation") // the former methods for visitors must still reach the access
 @Tag("slow")
 final class OutputTableTest {
     private static final Key KEPT = Key.of("kept");
@@ -37,9 +33,7 @@ final class OutputTableTest {
     }
 
     private static Optional<byte[]> visit(String url) throws InterruptedException {
-        return LockServices.of(Context.PLAIN)
-                .find(LockSettings.of(url))
-                .visitJobRecords(records -> outputs(records).read(KEPT));
+        return Visitor.of(url).withJobRecords(records -> outputs(records).read(KEPT));
     }
 
     @Test

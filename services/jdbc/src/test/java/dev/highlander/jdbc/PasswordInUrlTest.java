@@ -3,16 +3,23 @@ package dev.highlander.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.highlander.jdbc.internal.connection.UrlConnector;
+import dev.highlander.jdbc.internal.sql.TableDirectory;
+import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.lock.Namespace;
+import java.util.Properties;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Each driver has other places for a password in a URL, and people see the URL in messages and logs. */
-@SuppressWarnings("deprecation") // also covers the released directory, which delegates
 @Tag("slow")
 final class PasswordInUrlTest {
+    private static TableDirectory tables(String url) {
+        return new TableDirectory(new UrlConnector(url, new Properties()), null, false);
+    }
+
     @ParameterizedTest
     @CsvSource(quoteCharacter = '`', delimiter = '|', textBlock = """
             jdbc:mysql://db:3306/app?user=app@db&password=s3@cret | jdbc:mysql://db:3306/app
@@ -34,12 +41,14 @@ final class PasswordInUrlTest {
             jdbc:h2:mem:app | jdbc:h2:mem:app
             """)
     void is_not_shown(String url, String shown) {
-        assertThat(new JdbcDirectory(url)).hasToString(shown);
+        assertThat(tables(url)).hasToString(shown);
     }
 
     @Test
     void is_not_in_the_message_of_a_driver_that_takes_it_for_a_port() {
-        assertThatThrownBy(() -> new JdbcDirectory("jdbc:mariadb://app:s3cret@127.0.0.1:1/app").read(Namespace.DEFAULT))
+        assertThatThrownBy(() -> tables("jdbc:mariadb://app:s3cret@127.0.0.1:1/app")
+                        .of(Namespace.DEFAULT)
+                        .read())
                 .hasMessageContaining("port")
                 .satisfies(e -> assertThat(e).message().doesNotContain("s3cret"))
                 .satisfies(e -> assertThat(e.getCause()).hasNoCause().message().doesNotContain("s3cret"));
@@ -47,8 +56,10 @@ final class PasswordInUrlTest {
 
     @Test
     void is_not_in_the_message_of_a_driver_that_quotes_the_url() {
-        assertThatThrownBy(() -> new JdbcDirectory("jdbc:nobodys://app:s3cret@db/app").read(Namespace.DEFAULT))
-                .isInstanceOf(UnavailableException.class)
+        assertThatThrownBy(() -> tables("jdbc:nobodys://app:s3cret@db/app")
+                        .of(Namespace.DEFAULT)
+                        .read())
+                .isInstanceOf(LocksUnavailableException.class)
                 .hasMessageContaining("jdbc:nobodys://db/app")
                 .hasMessageContaining("Add the JDBC driver")
                 .hasStackTraceContaining("UrlConnector")

@@ -8,16 +8,15 @@ import dev.highlander.internal.access.LeasedDirectory;
 import dev.highlander.jdbc.internal.sql.KeyId;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory;
-import dev.highlander.lock.LockSettings;
 import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.lock.Namespace;
-import dev.highlander.spi.LockService;
-import dev.highlander.spi.LockServiceProvider.Context;
-import dev.highlander.spi.LockServices;
+import dev.highlander.spi.Access;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
@@ -25,13 +24,21 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** A request judges by the directory who may still run something, so neither a killed node nor a visitor may count. */
 @Execution(ExecutionMode.CONCURRENT)
-@SuppressWarnings("deprecation") // the former methods for visitors must still reach the access
 @Tag("slow")
 final class RosterTest {
     private final String url = "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
 
-    private static LockService service(String url) {
-        return LockServices.of(Context.PLAIN).find(LockSettings.of(url));
+    private final List<Access> visits = new ArrayList<>();
+
+    private Access visit(String database) {
+        Access access = Visitor.of(database).open();
+        visits.add(access);
+        return access;
+    }
+
+    @AfterEach
+    void endVisits() {
+        visits.forEach(Access::close);
     }
 
     private void leaveTheRowsOfAKilledHolder() throws Exception {
@@ -45,7 +52,7 @@ final class RosterTest {
     @Test
     void a_killed_holder_is_left_out_although_no_node_is_left() throws Exception {
         leaveTheRowsOfAKilledHolder();
-        KeyDirectory directory = service(url).keyDirectory();
+        KeyDirectory directory = visit(url).keys();
         assertThat(directory.roster().connected()).contains(List.of("killed"));
         assertThat(((LeasedDirectory) directory).leases()).containsExactly(Duration.ofMillis(500));
 
@@ -71,19 +78,19 @@ final class RosterTest {
 
     @Test
     void a_visitor_is_no_node() throws Exception {
-        LockService tables = service(Nodes.settled(url));
+        Access tables = visit(Nodes.settled(url));
 
         KeyDirectory.Roster roster =
-                tables.visit((nodes, notes, timeout) -> tables.keyDirectory().roster());
+                tables.withMessages((nodes, notes, timeout) -> tables.keys().roster());
 
         assertThat(roster.connected()).contains(List.of());
     }
 
     @Test
     void a_visitor_that_cannot_connect_names_the_cause_and_does_not_blame_the_nodes() throws Exception {
-        LockService tables = service(Nodes.settled(url) + ";USER=nobody");
+        Access tables = visit(Nodes.settled(url) + ";USER=nobody");
 
-        assertThatThrownBy(() -> tables.visit((nodes, notes, timeout) -> "no node has answered"))
+        assertThatThrownBy(() -> tables.withMessages((nodes, notes, timeout) -> "no node has answered"))
                 .isInstanceOf(LocksUnavailableException.class)
                 .hasMessageContaining("AUTHENTICATION");
     }

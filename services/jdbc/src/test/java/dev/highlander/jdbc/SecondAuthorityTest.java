@@ -8,7 +8,9 @@ import dev.highlander.jdbc.internal.sql.KeyId;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Condition.Phase;
 import dev.highlander.lock.Key;
+import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.Lease;
+import dev.highlander.lock.LockSettings;
 import dev.highlander.lock.Namespace;
 import java.sql.Connection;
 import java.time.Duration;
@@ -21,7 +23,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes of one database keep their keys in different places, and each would run a copy. */
 @Execution(ExecutionMode.CONCURRENT)
-@SuppressWarnings("deprecation") // also covers the released directory, which delegates
 @Tag("thorough")
 final class SecondAuthorityTest {
     private final PostgresServer server = PostgresServer.shared(18);
@@ -48,8 +49,8 @@ final class SecondAuthorityTest {
             Claimed relay = new Claimed(locks, "relay");
             relay.await();
 
-            assertThat(new JdbcDirectory(green, "public").glance(Namespace.DEFAULT))
-                    .extracting(JdbcDirectory.Held::key)
+            assertThat(new Visitor(LockSettings.of("tables:" + green).set("schema", "public")).glance())
+                    .extracting(KeyDirectory.Entry::key)
                     .containsExactly(Key.of("relay"));
             relay.end();
         }
@@ -61,8 +62,7 @@ final class SecondAuthorityTest {
         try (JdbcLocks locks = JdbcLocks.builder().url(url).schema("gren").connect()) {
             assertThat(Nodes.awaitProblem(locks, "NO_SCHEMA").phase()).isEqualTo(Phase.REFUSED);
         }
-        assertThatThrownBy(() -> new JdbcDirectory(green).read(Namespace.DEFAULT))
-                .hasMessageContaining("schema public");
+        assertThatThrownBy(() -> Visitor.of("tables:" + green).read()).hasMessageContaining("schema public");
     }
 
     @ParameterizedTest

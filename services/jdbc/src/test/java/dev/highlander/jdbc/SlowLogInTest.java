@@ -12,7 +12,7 @@ import dev.highlander.jdbc.internal.connection.UrlConnector;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Hold;
-import dev.highlander.lock.Namespace;
+import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.testkit.ManualTime;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
@@ -35,18 +35,17 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Each log-in takes longer than a request may, as with a URL whose first host is silent. */
 @Execution(ExecutionMode.CONCURRENT)
-@SuppressWarnings("deprecation") // also covers the released directory, which delegates
 @Tag("slow")
 final class SlowLogInTest {
     @Test
     @Tag("thorough")
     void is_given_up_by_a_program_that_only_looks() throws IOException {
         try (ServerSocket frozen = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            JdbcDirectory directory =
-                    new JdbcDirectory("jdbc:postgresql://127.0.0.1:" + frozen.getLocalPort() + "/app?sslmode=disable");
+            Visitor visitor =
+                    Visitor.of("tables:jdbc:postgresql://127.0.0.1:" + frozen.getLocalPort() + "/app?sslmode=disable");
 
-            assertThatThrownBy(() -> directory.read(Namespace.DEFAULT))
-                    .isInstanceOf(UnavailableException.class)
+            assertThatThrownBy(visitor::read)
+                    .isInstanceOf(LocksUnavailableException.class)
                     .hasMessageEndingWith("[NO_REPLY]");
         }
     }

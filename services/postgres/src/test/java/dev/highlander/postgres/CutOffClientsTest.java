@@ -73,7 +73,6 @@ final class CutOffClientsTest {
 
     @Test
     @Tag("thorough")
-    @SuppressWarnings("deprecation") // tests a method that is deprecated for applications
     void visitors_that_give_up_on_a_locked_table_leave_no_request() throws Exception {
         database.openLedger();
         DatabaseUrl url = database.url();

@@ -26,6 +26,7 @@ import dev.highlander.lock.Node;
 import dev.highlander.postgres.internal.session.LedgerTable;
 import dev.highlander.postgres.internal.session.PoolRights;
 import dev.highlander.postgres.internal.session.SideTables;
+import dev.highlander.spi.Access;
 import dev.highlander.spi.LockService;
 import dev.highlander.spi.LockServiceProvider.Context;
 import dev.highlander.spi.LockServices;
@@ -38,11 +39,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Properties;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
@@ -62,7 +63,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The table of job records: its place, its creation, and the message of a node that can't use it. */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("thorough")
-@SuppressWarnings("deprecation") // the former methods for visitors must still reach the access
 final class JobTableTest {
     private static final String ID = UUID.randomUUID().toString();
 
@@ -85,8 +85,7 @@ final class JobTableTest {
         try (Locks locks = service(settings.set("job-records", "false")).open(settings)) {
             assertThat(locks.jobRecords().absence()).map(Problem::code).contains("JOBS_NOT_STORED");
         }
-        assertThat(service(settings).<Optional<Problem>>visitJobRecords(JobRecords::absence))
-                .isPresent();
+        assertThat(visit(service(settings), JobRecords::absence)).isPresent();
         try (Highlander node = Highlander.connect(settings).withoutShutdownHook()) {
             node.run("relay", term -> Thread.sleep(Long.MAX_VALUE));
             assertThat(node.history()).isEmpty();
@@ -502,14 +501,13 @@ final class JobTableTest {
     void a_visitor_reads_with_the_right_to_read_and_writes_with_the_right_to_write() throws Exception {
         create("public", database.role);
         LockService service = service(settings());
-        assertThat(service.<Boolean>visitJobRecords(records -> records.replace(ID, "", "one")))
+        assertThat(JobTableTest.<Boolean>visit(service, records -> records.replace(ID, "", "one")))
                 .isTrue();
 
         database.execute("revoke insert, update, delete on highlander_jobs from " + database.role);
 
-        assertThat(service.<Map<String, String>>visitJobRecords(JobRecords::readAll))
-                .isEqualTo(Map.of(ID, "one"));
-        assertThatThrownBy(() -> service.visitJobRecords(records -> records.replace(ID, "one", "")))
+        assertThat(visit(service, JobRecords::readAll)).isEqualTo(Map.of(ID, "one"));
+        assertThatThrownBy(() -> visit(service, records -> records.replace(ID, "one", "")))
                 .hasMessageContaining("grant select, insert, update, delete");
     }
 
@@ -576,6 +574,12 @@ final class JobTableTest {
                 .namespace(database.nodes.namespace)
                 .set("user", database.role)
                 .set("password", "x");
+    }
+
+    private static <T> T visit(LockService service, Function<JobRecords, T> work) throws InterruptedException {
+        try (Access access = service.visit()) {
+            return access.withJobRecords(work);
+        }
     }
 
     private static LockService service(LockSettings settings) {

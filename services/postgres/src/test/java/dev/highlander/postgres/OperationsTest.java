@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.highlander.Singleton;
 import dev.highlander.lock.Key;
+import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.Namespace;
 import dev.highlander.lock.Node;
 import dev.highlander.postgres.internal.session.Sql;
@@ -28,7 +29,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Keys that other programs share, names of every kind, and the least that a role must be allowed. */
 @Execution(ExecutionMode.CONCURRENT)
-@SuppressWarnings("deprecation") // also covers the released directory, which delegates
 @Tag("slow")
 final class OperationsTest {
     /** LATIN1 has no ł. */
@@ -82,9 +82,9 @@ final class OperationsTest {
         nodes.awaitStart();
         nodes.start(nodes.open(nodes.builder("b '\"\\ ?").namespace(namespace)), key);
         await().atMost(Nodes.TIMEOUT).untilAsserted(() -> {
-            List<KeyStatus> seen = read(nodes.server.url(), namespace);
-            assertThat(seen).extracting(KeyStatus::key).containsExactly(key);
-            assertThat(seen.get(0).waiting()).containsExactly("b '\"\\ ?");
+            List<KeyDirectory.Entry> seen = read(nodes.server.url(), namespace);
+            assertThat(seen).extracting(KeyDirectory.Entry::key).containsExactly(key);
+            assertThat(seen.get(0).waiting().orElseThrow()).containsExactly("b '\"\\ ?");
         });
 
         first.close();
@@ -92,8 +92,8 @@ final class OperationsTest {
         nodes.awaitStartOn("b '\"\\ ?");
     }
 
-    private static List<KeyStatus> read(String url, Namespace namespace) {
-        return PostgresDirectory.read(DatabaseUrl.parse(url), namespace, Duration.ofSeconds(30));
+    private static List<KeyDirectory.Entry> read(String url, Namespace namespace) {
+        return ListedKeys.read(DatabaseUrl.parse(url), namespace, Duration.ofSeconds(30));
     }
 
     @Test
@@ -113,11 +113,11 @@ final class OperationsTest {
         nodes.start(nodes.open(nodes.builder("runner").url(runner)), Key.of("relay"));
         long token = nodes.awaitStart().term().token();
 
-        List<KeyStatus> seen = read(runner.replace("runner", "reader"), nodes.namespace);
+        List<KeyDirectory.Entry> seen = read(runner.replace("runner", "reader"), nodes.namespace);
 
         assertThat(seen).singleElement().satisfies(status -> {
             assertThat(status.key()).isEqualTo(Key.of("relay"));
-            assertThat(status.state()).isEqualTo(KeyStatus.State.RUNNING);
+            assertThat(status.state()).isEqualTo(KeyDirectory.State.RUNNING);
             assertThat(status.holder().orElseThrow().node()).isEqualTo("runner");
             assertThat(status.holder().orElseThrow().token()).hasValue(token);
             assertThat(status.holder().orElseThrow().since()).isPresent();
@@ -164,7 +164,7 @@ final class OperationsTest {
         nodes.start(nodes.open(nodes.builder("a").url(url)), POLISH_KEY);
         long token = nodes.awaitStart().term().token();
 
-        assertThat(PostgresDirectory.read(DatabaseUrl.parse(url), nodes.namespace, Duration.ofSeconds(30)))
+        assertThat(ListedKeys.read(DatabaseUrl.parse(url), nodes.namespace, Duration.ofSeconds(30)))
                 .singleElement()
                 .satisfies(status -> {
                     assertThat(status.key()).isEqualTo(POLISH_KEY);

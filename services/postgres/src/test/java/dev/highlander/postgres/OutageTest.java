@@ -10,6 +10,7 @@ import dev.highlander.Request;
 import dev.highlander.embedded.PgBouncer;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.embedded.Shutdown;
+import dev.highlander.internal.lifeline.ProcessInstanceId;
 import dev.highlander.lock.Hold;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
@@ -151,14 +152,13 @@ final class OutageTest {
     }
 
     /** Returns the message {@code run} of a guarded node. */
-    @SuppressWarnings("deprecation")
     private String runBesideATakenPort(PostgresLocks.Builder builder) throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 Connection listener = nodes.server.connect("postgres");
                 Statement statement = listener.createStatement()) {
             statement.execute("listen " + Channels.channel(nodes.namespace));
             String address = "127.0.0.1:" + (taken.getLocalPort() - 1);
-            String guard = RunId.random().hex() + " " + address;
+            String guard = ProcessInstanceId.random().hex() + " " + address;
             hold(builder.listen(Listen.parse(address).guardedBy(() -> guard)), KEY);
             PGConnection driver = listener.unwrap(PGConnection.class);
             return await().atMost(Nodes.TIMEOUT)

@@ -10,6 +10,7 @@ import dev.highlander.Highlander;
 import dev.highlander.Singleton;
 import dev.highlander.WhenStuck;
 import dev.highlander.embedded.PgBouncer;
+import dev.highlander.internal.access.VisitorDirectory;
 import dev.highlander.internal.shared.ReservationShelf;
 import dev.highlander.job.JobStatus;
 import dev.highlander.job.Schedule;
@@ -21,6 +22,7 @@ import dev.highlander.postgres.internal.session.PoolRights;
 import dev.highlander.postgres.internal.session.Query;
 import dev.highlander.postgres.internal.session.SideTables;
 import dev.highlander.postgres.internal.url.PoolSetup;
+import dev.highlander.spi.Access;
 import dev.highlander.spi.OutputStore;
 import dev.highlander.spi.TermHistory;
 import java.nio.file.Path;
@@ -32,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -46,7 +49,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The pool sets the schema orders and the role APP, of which LOGIN and NEXT are members. Like 0.4.0, a node with a URL knows neither. */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("thorough")
-@SuppressWarnings("deprecation") // the ticks of 0.2.0, and the builder's visits
+@SuppressWarnings("deprecation") // the ticks of 0.2.0
 final class PoolRightsTest {
     private static final String ID = UUID.randomUUID().toString();
     private static final Key KEY = Key.of("report");
@@ -80,7 +83,7 @@ final class PoolRightsTest {
             assertThat(outputs(records).version(KEY)).isEqualTo("1");
             assertThat(shelf(records).unmarkedNodes()).isEmpty();
         }
-        assertThat(withUrl().visitJobRecords(JobRecords::readAll)).containsKey(ID);
+        assertThat(visit(withUrl(), JobRecords::readAll)).containsKey(ID);
         assertThat(tables()).hasSize(ledger ? 6 : 2).containsOnly(named("orders APP"));
         if (inherits.equals("inherit")) {
             execute("drop role LOGIN"); // fails if that role owns a table or has a grant
@@ -139,7 +142,7 @@ final class PoolRightsTest {
 
         assertThat(ready(withPool("LOGIN"), false).jobRecords().absence()).isEmpty();
         assertThat(tables()).containsExactly(named(expected));
-        assertThat(withUrl().visitJobRecords(JobRecords::absence)).isEmpty();
+        assertThat(visit(withUrl(), JobRecords::absence)).isEmpty();
     }
 
     @ParameterizedTest
@@ -205,8 +208,7 @@ final class PoolRightsTest {
         try (PgBouncer pooler = PgBouncer.start(database.nodes.server, "transaction", directory, Map.of())) {
             PostgresLocks.Builder visitor = node().dataSource(pool(pooler.url(database.name)));
 
-            assertThatThrownBy(() -> visitor.visitJobRecords(JobRecords::readAll))
-                    .hasMessageContaining("[POOLER");
+            assertThatThrownBy(() -> visit(visitor, JobRecords::readAll)).hasMessageContaining("[POOLER");
         }
     }
 
@@ -271,6 +273,13 @@ final class PoolRightsTest {
 
     private PostgresLocks.Builder withPool(String login) {
         return node().dataSource(pool(url(login)));
+    }
+
+    private static <T> T visit(PostgresLocks.Builder visitor, Function<JobRecords, T> work)
+            throws InterruptedException {
+        try (Access access = ((VisitorDirectory) visitor.keyDirectory()).visit()) {
+            return access.withJobRecords(work);
+        }
     }
 
     private PostgresLocks.Builder withUrl() {

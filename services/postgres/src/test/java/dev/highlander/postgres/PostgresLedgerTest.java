@@ -521,7 +521,6 @@ final class PostgresLedgerTest {
     }
 
     @Test
-    @SuppressWarnings("deprecation") // tests a method that is deprecated for applications
     void a_run_without_an_exit_status_is_read_as_it_was_written() throws Exception {
         Nodes.awaitReady(nodes.open(nodes.builder("a").ledger()));
         PostgresRuns runs = new PostgresRuns(DatabaseUrl.parse(nodes.server.url()), nodes.namespace);

@@ -28,7 +28,6 @@ final class RosterTest {
     private KeyDirectory directory;
 
     @BeforeEach
-    @SuppressWarnings("deprecation") // tests a method that is deprecated for applications
     void open() throws SQLException {
         database = new OwnDatabase();
         database.openLedger();

@@ -118,7 +118,6 @@ final class SideTablePrivilegesTest {
 
     @ParameterizedTest
     @EnumSource
-    @SuppressWarnings("deprecation") // tests a method that is deprecated for applications
     void a_visitor_is_told_that_it_cannot_read_runs(Hiding how) throws Exception {
         PostgresRuns runs = new PostgresRuns(database.url(), database.nodes.namespace);
         database.execute(how.sql.formatted("highlander_runs", database.role, "token"));

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.highlander.embedded.PgBouncer;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Key;
+import dev.highlander.lock.KeyDirectory;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -25,7 +26,6 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** What a database may have set for all sessions, and functions of its own that are found before the server's. */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("thorough")
-@SuppressWarnings("deprecation") // also covers the released directory, which delegates
 final class UnusualDatabaseTest {
     private static final Key KEY = Key.of("relay");
 
@@ -88,9 +88,9 @@ final class UnusualDatabaseTest {
 
         assertThat(nodes.awaitStart().term().isHeld()).isTrue();
         assertThat(locks.condition()).isEqualTo(Condition.ready());
-        assertThat(PostgresDirectory.read(DatabaseUrl.parse(url), nodes.namespace, Duration.ofSeconds(10)))
+        assertThat(ListedKeys.read(DatabaseUrl.parse(url), nodes.namespace, Duration.ofSeconds(10)))
                 .singleElement()
-                .satisfies(status -> assertThat(status.state()).isEqualTo(KeyStatus.State.RUNNING));
+                .satisfies(status -> assertThat(status.state()).isEqualTo(KeyDirectory.State.RUNNING));
     }
 
     @Test
@@ -121,7 +121,7 @@ final class UnusualDatabaseTest {
         assertThat(locks.holder(KEY))
                 .succeedsWithin(Nodes.TIMEOUT)
                 .satisfies(holder -> assertThat(holder.orElseThrow().node()).isEqualTo("węzeł"));
-        assertThat(PostgresDirectory.read(DatabaseUrl.parse(url), nodes.namespace, Duration.ofSeconds(10)))
+        assertThat(ListedKeys.read(DatabaseUrl.parse(url), nodes.namespace, Duration.ofSeconds(10)))
                 .singleElement()
                 .satisfies(status ->
                         assertThat(status.holder().orElseThrow().node()).isEqualTo("węzeł"));

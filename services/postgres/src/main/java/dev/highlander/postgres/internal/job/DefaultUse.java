@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class DefaultUse {
     /** For a visitor, and for a node whose settings ask for the tables. */
-    static final DefaultUse ALWAYS = new DefaultUse(null, "");
+    static final DefaultUse ALWAYS = new DefaultUse(null);
 
     private static final long TIMEOUT_SECONDS = 10;
     private static final long LOCK_MILLIS = 50;
@@ -39,13 +39,16 @@ final class DefaultUse {
             + " from pg_publication_namespace join pg_namespace n on n.oid = pnnspid where n.nspname = ?)";
 
     private final @Nullable PostgresSession session;
-    private final String howToAsk;
     private final Set<TableFinder> allowed = ConcurrentHashMap.newKeySet();
     private volatile boolean isAgent;
+    private volatile String howToAsk = "Call jobRecords() on the builder of PostgresLocks.";
+
+    DefaultUse(@Nullable PostgresSession session) {
+        this.session = session;
+    }
 
     /** {@code howToAsk} is a sentence that says how to switch records on, in the words of the user's front end. */
-    DefaultUse(@Nullable PostgresSession session, String howToAsk) {
-        this.session = session;
+    void adviseWith(String howToAsk) {
         this.howToAsk = howToAsk;
     }
 

@@ -80,11 +80,17 @@ public final class PostgresProvider implements LockServiceProvider {
         return builder;
     }
 
-    /** Connects, and lets the table of jobs go into one of the application's {@code schemas} if the search path permits none. */
-    public static PostgresLocks connect(PostgresLocks.Builder builder, List<String> schemas) {
+    /**
+     * Connects for a front end.
+     *
+     * @param schemas the application's schemas, into which the table of jobs may go if the search path permits none
+     * @param jobRecordsHint tells the user how to turn the records of jobs on
+     */
+    public static PostgresLocks connect(PostgresLocks.Builder builder, List<String> schemas, String jobRecordsHint) {
         PostgresLocks locks = builder.connect();
         if (locks.jobRecords() instanceof PostgresJobRecords records) {
             records.fallBackOn(schemas);
+            records.adviseWith(jobRecordsHint);
         }
         return locks;
     }

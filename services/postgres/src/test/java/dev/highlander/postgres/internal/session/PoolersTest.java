@@ -10,13 +10,13 @@ import dev.highlander.lock.Claimant;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Hold;
 import dev.highlander.lock.Key;
+import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Loss;
 import dev.highlander.postgres.DatabaseUrl;
-import dev.highlander.postgres.KeyStatus;
+import dev.highlander.postgres.ListedKeys;
 import dev.highlander.postgres.Nodes;
 import dev.highlander.postgres.Nodes.Running;
-import dev.highlander.postgres.PostgresDirectory;
 import dev.highlander.postgres.PostgresLocks;
 import dev.highlander.postgres.SilentProxy;
 import dev.highlander.postgres.internal.protocol.LockId;
@@ -323,15 +323,14 @@ final class PoolersTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"1", "2"})
-    @SuppressWarnings("deprecation") // only this reader takes a time limit
     void a_visitor_hears_the_nodes_in_session_mode_and_needs_one_session(String sessions) throws Exception {
         DatabaseUrl url = DatabaseUrl.parse(pooled("session", Map.of("default_pool_size", sessions)));
         nodes.startFirst(nodes.open("a"), KEY);
         nodes.awaitStart();
 
-        assertThat(PostgresDirectory.read(url, nodes.namespace, Nodes.TIMEOUT))
-                .map(KeyStatus::state)
-                .containsExactly(KeyStatus.State.RUNNING);
+        assertThat(ListedKeys.read(url, nodes.namespace, Nodes.TIMEOUT))
+                .map(KeyDirectory.Entry::state)
+                .containsExactly(KeyDirectory.State.RUNNING);
     }
 
     @Test

@@ -19,7 +19,6 @@ import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -74,14 +73,11 @@ class TermConnectionsTest {
     }
 
     @Test
-    @SuppressWarnings("deprecation")
-    void the_data_source_unwraps_to_the_present_class_and_to_the_deprecated_one() {
+    void the_data_source_unwraps_to_a_term_data_source() {
         application().run(context -> {
             DataSource source = context.getBean(DataSource.class);
-            for (Class<?> type : List.of(TermDataSource.class, dev.highlander.postgres.TermDataSource.class)) {
-                assertThat(source.isWrapperFor(type)).isTrue();
-                assertThat(source.unwrap(type)).isInstanceOf(type);
-            }
+            assertThat(source.isWrapperFor(TermDataSource.class)).isTrue();
+            assertThat(source.unwrap(TermDataSource.class)).isInstanceOf(TermDataSource.class);
         });
     }
 

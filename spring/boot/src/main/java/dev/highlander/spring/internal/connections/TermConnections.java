@@ -216,10 +216,6 @@ public final class TermConnections extends AbstractBeanFactoryAwareAdvisingPostP
     }
 
     private static final class Tie implements MethodInterceptor {
-        /** The deprecated class in highlander-postgres is given by name, because its module may be absent. */
-        private static final Set<String> NAMES =
-                Set.of(TermDataSource.class.getName(), "dev.highlander.postgres.TermDataSource");
-
         private final Set<Object> poolsOfBoot;
 
         Tie(Set<Object> poolsOfBoot) {
@@ -237,9 +233,7 @@ public final class TermConnections extends AbstractBeanFactoryAwareAdvisingPostP
                 if (call.getArguments()[0] == Detaching.class && poolOf(call) != null) {
                     return true;
                 }
-                return call.getArguments()[0] instanceof Class<?> type && NAMES.contains(type.getName())
-                        ? itself(call, type)
-                        : call.proceed();
+                return call.getArguments()[0] == TermDataSource.class ? itself(call) : call.proceed();
             }
             try {
                 return borrow(call);
@@ -254,9 +248,9 @@ public final class TermConnections extends AbstractBeanFactoryAwareAdvisingPostP
          * Answers {@code unwrap} and {@code isWrapperFor}, so that callers can recognize a tied data source through any
          * wrapper.
          */
-        private static Object itself(MethodInvocation call, Class<?> type) throws ReflectiveOperationException {
+        private static Object itself(MethodInvocation call) {
             return call.getMethod().getName().equals("unwrap")
-                    ? type.getMethod("of", DataSource.class).invoke(null, ((ProxyMethodInvocation) call).getProxy())
+                    ? TermDataSource.of((DataSource) ((ProxyMethodInvocation) call).getProxy())
                     : true;
         }
 

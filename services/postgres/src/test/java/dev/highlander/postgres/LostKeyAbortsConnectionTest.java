@@ -12,6 +12,7 @@ import dev.highlander.WhenStuck;
 import dev.highlander.embedded.Pool;
 import dev.highlander.embedded.Pool.LogIn;
 import dev.highlander.embedded.PostgresServer;
+import dev.highlander.jdbc.datasource.TermDataSource;
 import dev.highlander.lock.Key;
 import java.net.URI;
 import java.sql.Connection;
@@ -35,8 +36,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** A child waits for a database that answers nothing any more, and its key is lost. */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("thorough")
-@SuppressWarnings("deprecation") // the released class, and through it the one that replaces it
-final class DeprecatedTermDataSourceTest {
+final class LostKeyAbortsConnectionTest {
     private static final Key KEY = Key.of("relay");
 
     private final Nodes nodes = new Nodes();

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
+import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.Lease;
 import dev.highlander.postgres.Nodes.Running;
 import java.sql.Connection;
@@ -20,10 +21,9 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Who holds what and who waits, as anyone with a connection can see it. */
-@SuppressWarnings("deprecation") // also covers the released directory, which delegates
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("slow")
-final class PostgresDirectoryTest {
+final class KeyReaderTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final Nodes nodes = new Nodes();
@@ -33,13 +33,13 @@ final class PostgresDirectoryTest {
         nodes.close();
     }
 
-    private List<KeyStatus> read() {
-        return PostgresDirectory.read(DatabaseUrl.parse(nodes.server.url()), nodes.namespace, TIMEOUT);
+    private List<KeyDirectory.Entry> read() {
+        return ListedKeys.read(DatabaseUrl.parse(nodes.server.url()), nodes.namespace, TIMEOUT);
     }
 
     /** Returns the status that matched, because the next reading may differ. */
-    private KeyStatus awaitOnly(Predicate<KeyStatus> wanted) {
-        Predicate<List<KeyStatus>> matches = all -> all.size() == 1 && wanted.test(all.get(0));
+    private KeyDirectory.Entry awaitOnly(Predicate<KeyDirectory.Entry> wanted) {
+        Predicate<List<KeyDirectory.Entry>> matches = all -> all.size() == 1 && wanted.test(all.get(0));
         return await().atMost(Nodes.TIMEOUT).until(this::read, matches).get(0);
     }
 
@@ -50,9 +50,10 @@ final class PostgresDirectoryTest {
         nodes.start(nodes.open("second"), Key.of("a relay, of sorts"));
         nodes.start(nodes.open("third"), Key.of("a relay, of sorts"));
 
-        KeyStatus status = awaitOnly(only -> only.waiting().equals(List.of("second", "third")));
+        KeyDirectory.Entry status =
+                awaitOnly(only -> only.waiting().orElseThrow().equals(List.of("second", "third")));
         assertThat(status.key()).isEqualTo(Key.of("a relay, of sorts"));
-        assertThat(status.state()).isEqualTo(KeyStatus.State.RUNNING);
+        assertThat(status.state()).isEqualTo(KeyDirectory.State.RUNNING);
         Holder holder = status.holder().orElseThrow();
         assertThat(holder.node()).isEqualTo("holder");
         assertThat(holder.token()).hasValue(running.term().token());
@@ -70,12 +71,12 @@ final class PostgresDirectoryTest {
             nodes.awaitStart();
             proxy.fallSilent();
 
-            List<KeyStatus> all = PostgresDirectory.read(
-                    DatabaseUrl.parse(nodes.server.url()), nodes.namespace, Duration.ofMillis(100));
+            List<KeyDirectory.Entry> all =
+                    ListedKeys.read(DatabaseUrl.parse(nodes.server.url()), nodes.namespace, Duration.ofMillis(100));
 
             assertThat(all).hasSize(1);
             assertThat(all.get(0).holder().orElseThrow().node()).isEqualTo("frozen");
-            assertThat(all.get(0).state()).isEqualTo(KeyStatus.State.SILENT);
+            assertThat(all.get(0).state()).isEqualTo(KeyDirectory.State.SILENT);
             assertThat(all.get(0).key()).isEqualTo(Key.number(new Key.Named("relay").hash(nodes.namespace)));
         }
     }
@@ -93,12 +94,12 @@ final class PostgresDirectoryTest {
             long token = running.term().token();
             proxy.fallSilent();
 
-            KeyStatus status = PostgresDirectory.read(
+            KeyDirectory.Entry status = ListedKeys.read(
                             DatabaseUrl.parse(nodes.server.url()), nodes.namespace, Duration.ofMillis(100))
                     .get(0);
 
             assertThat(status.key()).isEqualTo(Key.of("relay"));
-            assertThat(status.state()).isEqualTo(KeyStatus.State.SILENT);
+            assertThat(status.state()).isEqualTo(KeyDirectory.State.SILENT);
             assertThat(status.holder().orElseThrow().token()).hasValue(token);
             assertThat(status.holder().orElseThrow().since()).isPresent();
         }
@@ -109,7 +110,7 @@ final class PostgresDirectoryTest {
     void a_holder_that_settles_holds_and_does_not_run() throws Exception {
         nodes.start(nodes.open(nodes.builder("settling").lease(Lease.of(Nodes.TIMEOUT))), Key.of("relay"));
 
-        KeyStatus status = awaitOnly(only -> only.state() == KeyStatus.State.HELD);
+        KeyDirectory.Entry status = awaitOnly(only -> only.state() == KeyDirectory.State.HELD);
 
         assertThat(status.holder().orElseThrow().node()).isEqualTo("settling");
         assertThat(nodes.nobodyElseStarted()).isTrue();
@@ -124,11 +125,11 @@ final class PostgresDirectoryTest {
             statement.execute("select pg_advisory_lock(" + number + ")");
             nodes.start(nodes.open("waiting"), Key.of("relay"));
 
-            KeyStatus status = awaitOnly(only -> true);
+            KeyDirectory.Entry status = awaitOnly(only -> true);
 
-            assertThat(status.state()).isEqualTo(KeyStatus.State.WANTED);
+            assertThat(status.state()).isEqualTo(KeyDirectory.State.WANTED);
             assertThat(status.holder()).isEmpty();
-            assertThat(status.waiting()).containsExactly("waiting");
+            assertThat(status.waiting().orElseThrow()).containsExactly("waiting");
         }
     }
 
@@ -137,8 +138,7 @@ final class PostgresDirectoryTest {
         nodes.startFirst(nodes.open("holder"), Key.of("relay"));
         nodes.awaitStart();
 
-        assertThat(PostgresDirectory.read(
-                        DatabaseUrl.parse(nodes.server.url()), new Nodes().namespace, Duration.ofMillis(10)))
+        assertThat(ListedKeys.read(DatabaseUrl.parse(nodes.server.url()), new Nodes().namespace, Duration.ofMillis(10)))
                 .isEmpty();
     }
 
@@ -146,7 +146,7 @@ final class PostgresDirectoryTest {
     void a_server_that_refuses_is_named_with_the_remedy() {
         DatabaseUrl url = DatabaseUrl.parse(nodes.server.url("nowhere"));
 
-        assertThatThrownBy(() -> PostgresDirectory.read(url, nodes.namespace, TIMEOUT))
+        assertThatThrownBy(() -> ListedKeys.read(url, nodes.namespace, TIMEOUT))
                 .isInstanceOf(UnavailableException.class)
                 .hasMessageContaining("no such database")
                 .hasMessageContaining("[NO_DATABASE]");
