@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.highlander.Highlander;
 import dev.highlander.State;
 import dev.highlander.databasework.Workloads.Workload;
+import dev.highlander.embedded.MySqlServer;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.job.Schedule;
 import java.time.Duration;
@@ -14,7 +15,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import javax.sql.DataSource;
+import net.javacrumbs.shedlock.core.LockAssert;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -30,14 +33,14 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /**
- * Prints what the annotation costs healthy work on HikariCP and Postgres. Run {@code .ci/full database-cost} on an idle machine.
- * {@code -Dcost.millis} sets how long each row is measured.
+ * Prints what Highlander's and ShedLock's annotations cost healthy work on Boot's own pool. Run {@code .ci/full database-cost} on an idle
+ * machine. {@code -Dcost.millis} sets how long each row is measured.
  */
 @Tag("drills")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class DatabaseCostTest {
     private static final Duration TIME = Duration.ofMillis(Long.getLong("cost.millis", 2000));
-    private static final String FENCED = "highlander.fence-transactions=true";
+    private static final Duration FIRST_WARM_UP = TIME.multipliedBy(6);
     private static final int IDLE_JOBS = 1000;
 
     /** The relay and the timer's slack add the rest of 0.5 ms. */
@@ -54,34 +57,46 @@ class DatabaseCostTest {
 
     @AfterAll
     static void printTable() {
-        System.out.println("Medians in microseconds, on Java " + Runtime.version());
-        System.out.println("| setting | work | plain | annotated | ratio | pairs |");
+        System.out.println(
+                "Medians of the plain time in microseconds, and of the ratios to it, on Java " + Runtime.version());
+        System.out.println("| setting | work | turns | plain | Highlander | ShedLock |");
         System.out.println("|---|---|--:|--:|--:|--:|");
         rows.forEach(System.out::println);
         server.close();
     }
 
-    /** The first in the JVM needs a longer warm-up. */
     @Test
     @Order(1)
     void on_loopback() throws Exception {
-        compare("loopback", server.port(), TIME.multipliedBy(12));
+        compare("Postgres", server.url(), Workloads::all, FIRST_WARM_UP);
     }
 
     @Test
     @Order(2)
     void with_a_round_trip() throws Exception {
         try (SlowLink link = new SlowLink(server.port(), DELAY)) {
-            compare("0.5 ms", link.port(), TIME.dividedBy(4));
+            compare("Postgres, 0.5 ms", server.url(link.port()), Workloads::all, Duration.ZERO);
         }
     }
 
+    /** This is the worst case of a shared pool: the job and a request get the same connection in turns, so the fence's marks come and go. */
     @Test
     @Order(3)
-    void with_the_fence() throws Exception {
-        compare("fenced, loopback", server.port(), TIME, FENCED);
-        try (SlowLink link = new SlowLink(server.port(), DELAY)) {
-            compare("fenced, 0.5 ms", link.port(), TIME.dividedBy(4), FENCED);
+    void in_turns_with_requests() throws Exception {
+        try (Application application = new Application(server.url(), "spring.datasource.hikari.maximum-pool-size=1")) {
+            Workloads works = new Workloads(application.context);
+            Workload request = works.brief().get(0).withItems(1);
+            for (Workload each : works.brief()) {
+                Workload work = each.withItems(1);
+                application.addRow("after a request", work, TIME, job -> () -> {
+                    request.run();
+                    return job.call(work::run);
+                });
+            }
+            application.addRow("a request after the job", request, TIME, job -> () -> {
+                job.call(request::run);
+                return request.run();
+            });
         }
     }
 
@@ -89,81 +104,104 @@ class DatabaseCostTest {
     @Order(4)
     @EnabledForJreRange(min = JRE.JAVA_21)
     void on_virtual_threads() throws Exception {
-        compare("virtual threads", server.port(), TIME, "spring.threads.virtual.enabled=true");
+        compare("virtual threads", server.url(), Workloads::all, TIME, "spring.threads.virtual.enabled=true");
     }
 
     /** Calls are detached whenever TLS is possible, so this server needs no certificate. */
     @Test
     @Order(4)
     void with_a_socket_timeout() throws Exception {
-        compare(
-                "socket timeout",
-                server.port(),
-                TIME,
-                "spring.datasource.hikari.data-source-properties.socketTimeout=60");
+        compare("socket timeout", server.url() + "&socketTimeout=60", Workloads::brief, TIME);
     }
 
     /** Here the plain side uses the pool itself, and the other side the bean that Highlander has proxied. */
     @Test
     @Order(5)
     void beside_idle_jobs() throws Exception {
-        try (ConfigurableApplicationContext application = start(server.port());
-                TwoJobs jobs = TwoJobs.of(application)) {
-            Highlander highlander = application.getBean(Highlander.class);
+        try (Application application = new Application(server.url())) {
+            Highlander highlander = application.context.getBean(Highlander.class);
             for (int i = 0; i < IDLE_JOBS; i++) {
                 highlander.schedule("idle-" + i, Schedule.cron("0 0 29 2 *", ZoneOffset.UTC), run -> {});
             }
             await().atMost(Duration.ofMinutes(2))
                     .until(() -> highlander.singletons().stream().allMatch(each -> each.state() == State.RUNNING));
-            DataSource bean = application.getBean(DataSource.class);
+            DataSource bean = application.context.getBean(DataSource.class);
             Workload bare = Workloads.borrows((DataSource) AopProxyUtils.getSingletonTarget(bean));
-            addRow(
-                    IDLE_JOBS + " idle jobs",
-                    bare.name(),
-                    TIME,
-                    timed(jobs.plain, bare),
-                    timed(jobs.plain, Workloads.borrows(bean)));
+            addRow(IDLE_JOBS + " idle jobs", bare, TIME, List.of(bare::run, Workloads.borrows(bean)::run));
         }
     }
 
-    private static void compare(String setting, int port, Duration warmUp, String... properties) throws Exception {
-        try (ConfigurableApplicationContext application = start(port, properties);
-                TwoJobs jobs = TwoJobs.of(application)) {
-            assertThat(jobs.annotated.call(
-                            () -> Thread.currentThread().toString().startsWith("VirtualThread")))
-                    .isEqualTo(application.getEnvironment().containsProperty("spring.threads.virtual.enabled"));
-            for (Workload work : new Workloads(application).all()) {
-                application.getBean(JdbcTemplate.class).execute("vacuum full item"); // earlier updates would slow it
-                addRow(setting, work.name(), warmUp, timed(jobs.plain, work), timed(jobs.annotated, work));
+    /** It comes last, because a second driver makes the JVM compile the shared code anew. */
+    @Test
+    @Order(6)
+    void on_mariadb() throws Exception {
+        try (MySqlServer mariadb = MySqlServer.start(MySqlServer.Make.MARIADB);
+                SlowLink link = new SlowLink(mariadb.port(), DELAY)) {
+            new JdbcTemplate(new DriverManagerDataSource(mariadb.url())).execute(Workloads.TABLE_ON_MARIADB);
+            compare("MariaDB", mariadb.url(), Workloads::brief, FIRST_WARM_UP);
+            compare("MariaDB, 0.5 ms", mariadb.url(link.port()), Workloads::brief, Duration.ZERO);
+        }
+    }
+
+    private static void compare(
+            String setting,
+            String url,
+            Function<Workloads, List<Workload>> chosen,
+            Duration warmUp,
+            String... properties)
+            throws Exception {
+        try (Application application = new Application(url, properties)) {
+            for (Workload work : chosen.apply(new Workloads(application.context))) {
+                application.addRow(setting, work, warmUp, job -> () -> job.call(work::run));
             }
         }
     }
 
-    /** In a new namespace, the job has no record and so runs at once. */
-    private static ConfigurableApplicationContext start(int port, String... properties) {
-        return TwoJobs.application()
-                .properties(
-                        "spring.datasource.url=" + server.url(port),
-                        "highlander.namespace=" + UUID.randomUUID(),
-                        "highlander.when-stuck=halt")
-                .properties(properties)
-                .run();
-    }
-
-    private static Callable<Double> timed(Worker worker, Workload work) {
-        return () -> worker.call(() -> {
-            long began = System.nanoTime();
-            work.round().run();
-            return (System.nanoTime() - began) / 1e3 / work.items();
-        });
-    }
-
-    private static void addRow(
-            String setting, String work, Duration warmUp, Callable<Double> plain, Callable<Double> annotated)
+    private static void addRow(String setting, Workload work, Duration warmUp, List<Callable<Double>> sides)
             throws Exception {
-        Turns.take(warmUp, plain, annotated);
+        new JdbcTemplate(new DriverManagerDataSource(server.url()))
+                .execute("vacuum full item"); // earlier updates would slow it
+        Turns.take(warmUp, sides);
         rows.add(String.format(
-                "| %-16s | %-28s | %s |",
-                setting, work, Turns.take(TIME, plain, annotated).cells()));
+                "| %-23s | %-28s | %s |",
+                setting, work.name(), Turns.take(TIME, sides).cells()));
+    }
+
+    /** A running application with a plain job, one of Highlander and one of ShedLock. */
+    private static final class Application implements AutoCloseable {
+        final ConfigurableApplicationContext context;
+        private final List<Worker> jobs;
+
+        /** In a new namespace, the job has no record and so runs at once. */
+        Application(String url, String... properties) throws Exception {
+            context = TwoJobs.application()
+                    .sources(ShedLockJob.class)
+                    .properties("spring.datasource.url=" + url, "highlander.namespace=" + UUID.randomUUID())
+                    .properties("highlander.when-stuck=halt")
+                    .properties(properties)
+                    .run();
+            TwoJobs two = TwoJobs.of(context);
+            Worker ofShedLock = context.getBean(ShedLockJob.class).worker();
+            jobs = List.of(two.plain, two.annotated, ofShedLock);
+            ofShedLock.call(() -> {
+                LockAssert.assertLocked();
+                return true;
+            });
+            assertThat(two.annotated.call(
+                            () -> Thread.currentThread().toString().startsWith("VirtualThread")))
+                    .isEqualTo(context.getEnvironment().containsProperty("spring.threads.virtual.enabled"));
+        }
+
+        void addRow(String setting, Workload work, Duration warmUp, Function<Worker, Callable<Double>> side)
+                throws Exception {
+            DatabaseCostTest.addRow(
+                    setting, work, warmUp, jobs.stream().map(side).toList());
+        }
+
+        @Override
+        public void close() {
+            jobs.forEach(Worker::close);
+            context.close();
+        }
     }
 }

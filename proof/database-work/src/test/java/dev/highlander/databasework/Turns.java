@@ -7,34 +7,42 @@ import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.function.ToDoubleFunction;
 
-/** Measures two sides in turns, so that a change in the machine's speed affects both alike. */
-record Turns(List<Pair> pairs) {
-    record Pair(double plain, double annotated) {}
+/** Measures several sides in turns, so that a change in the machine's speed affects all alike. */
+final class Turns {
+    /** The times of all sides in each turn. */
+    private final List<double[]> turns = new ArrayList<>();
 
-    /** Each side returns the time that it has taken. They alternate in going first. */
-    static Turns take(Duration time, Callable<Double> plain, Callable<Double> annotated) throws Exception {
-        List<Pair> pairs = new ArrayList<>();
+    private Turns() {}
+
+    /** Each side returns the time that it has taken. Each goes first equally often. */
+    static Turns take(Duration time, List<Callable<Double>> sides) throws Exception {
+        Turns taken = new Turns();
         long began = System.nanoTime();
         do {
-            pairs.add(new Pair(plain.call(), annotated.call()));
-            double first = annotated.call();
-            pairs.add(new Pair(plain.call(), first));
+            for (int first = 0; first < sides.size(); first++) {
+                double[] times = new double[sides.size()];
+                for (int i = 0; i < sides.size(); i++) {
+                    int side = (first + i) % sides.size();
+                    times[side] = sides.get(side).call();
+                }
+                taken.turns.add(times);
+            }
         } while (System.nanoTime() - began < time.toNanos());
-        return new Turns(pairs);
+        return taken;
     }
 
-    /** The medians of both times and of their ratio, and the number of pairs. */
+    /** The number of turns, the median time of the first side, and the median ratio of each other side to it. */
     String cells() {
-        return String.format(
-                Locale.ROOT,
-                "%8.2f | %8.2f | %5.2f | %5d",
-                median(Pair::plain),
-                median(Pair::annotated),
-                median(pair -> pair.annotated() / pair.plain()),
-                pairs.size());
+        StringBuilder cells =
+                new StringBuilder(String.format(Locale.ROOT, "%5d | %8.2f", turns.size(), median(times -> times[0])));
+        for (int i = 1; i < turns.get(0).length; i++) {
+            int side = i;
+            cells.append(String.format(Locale.ROOT, " | %5.2f", median(times -> times[side] / times[0])));
+        }
+        return cells.toString();
     }
 
-    private double median(ToDoubleFunction<Pair> figure) {
-        return pairs.stream().mapToDouble(figure).sorted().toArray()[pairs.size() / 2];
+    private double median(ToDoubleFunction<double[]> figure) {
+        return turns.stream().mapToDouble(figure).sorted().toArray()[turns.size() / 2];
     }
 }

@@ -7,6 +7,7 @@ import jakarta.persistence.Id;
 import jakarta.persistence.JoinColumn;
 import jakarta.persistence.OneToMany;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
@@ -27,8 +28,23 @@ final class Workloads {
             create index on line (item_id);
             analyze""";
 
-    /** One call of {@code round} handles {@code items} items, such as queries or rows. */
-    record Workload(String name, int items, Runnable round) {}
+    static final String TABLE_ON_MARIADB = """
+            create table item (primary key (id)) as
+                select seq id, seq amount, seq % 7 kind, concat('name ', seq) name, 'new' state from seq_1_to_50000""";
+
+    /** The {@code round} gets the number of {@code items} that it has to handle, such as queries or rows. */
+    record Workload(String name, int items, IntConsumer round) {
+        Workload withItems(int count) {
+            return new Workload(name, count, round);
+        }
+
+        /** Runs one round, and returns the microseconds per item. */
+        double run() {
+            long began = System.nanoTime();
+            round.accept(items);
+            return (System.nanoTime() - began) / 1e3 / items;
+        }
+    }
 
     @Entity(name = "Item")
     static class Item {
@@ -68,14 +84,24 @@ final class Workloads {
         transaction = application.getBean(TransactionTemplate.class);
     }
 
-    List<Workload> all() {
+    /** Each item of these borrows a connection. */
+    List<Workload> brief() {
         return List.of(
-                repeated("a borrow with a query", 200, this::query),
-                repeated("a JPA transaction", 50, this::update),
-                new Workload("a lazy load", 200, () -> transaction.executeWithoutResult(status -> loadLazily())),
-                new Workload(
-                        "a row of a streamed scan", 50_000, () -> transaction.executeWithoutResult(status -> scan())),
-                new Workload("a row of a batch", 1000, this::updateInBatch));
+                repeated("a query", 200, this::query),
+                repeated("an autocommit write", 200, this::write),
+                repeated("a JPA transaction", 50, this::update));
+    }
+
+    List<Workload> all() {
+        List<Workload> all = new ArrayList<>(brief());
+        all.add(inTransaction("a lazy load", 200, this::loadLazily));
+        all.add(inTransaction("a row of a streamed scan", 50_000, this::scan));
+        all.add(new Workload("a row of a batch", 1000, this::updateInBatch));
+        return all;
+    }
+
+    private Workload inTransaction(String name, int items, IntConsumer round) {
+        return new Workload(name, items, count -> transaction.executeWithoutResult(status -> round.accept(count)));
     }
 
     static Workload borrows(DataSource pool) {
@@ -89,35 +115,40 @@ final class Workloads {
     }
 
     private static Workload repeated(String name, int items, IntConsumer item) {
-        return new Workload(name, items, () -> IntStream.rangeClosed(1, items).forEach(item));
+        return new Workload(
+                name, items, count -> IntStream.rangeClosed(1, count).forEach(item));
     }
 
     private void query(int id) {
         checksum += sql.queryForObject("select amount from item where id = ?", Integer.class, id);
     }
 
+    private void write(int id) {
+        checksum += sql.update("update item set amount = amount + 1 where id = ?", id);
+    }
+
     private void update(int id) {
         transaction.executeWithoutResult(status -> entities.find(Item.class, id).amount++);
     }
 
-    private void loadLazily() {
-        for (Item item :
-                entities.createQuery("from Item where id <= 200", Item.class).getResultList()) {
+    private void loadLazily(int items) {
+        for (Item item : entities.createQuery("from Item where id <= " + items, Item.class)
+                .getResultList()) {
             checksum += item.lines.size();
         }
     }
 
-    private void scan() {
-        streaming.query("select * from item", (RowCallbackHandler) row -> {
+    private void scan(int rows) {
+        streaming.query("select * from item limit " + rows, (RowCallbackHandler) row -> {
             checksum += row.getInt(1) + row.getInt(2) + row.getInt(3);
             checksum += row.getString(4).length() + row.getString(5).length();
         });
     }
 
-    private void updateInBatch() {
+    private void updateInBatch(int rows) {
         sql.batchUpdate(
                 "update item set state = ? where id = ?",
-                IntStream.range(1000, 2000)
+                IntStream.range(1000, 1000 + rows)
                         .mapToObj(id -> new Object[] {"old", id})
                         .toList());
     }

@@ -6,6 +6,7 @@ import java.time.Duration;
 import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.context.annotation.ComponentScan;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -17,6 +18,7 @@ import org.springframework.transaction.annotation.Transactional;
 @Configuration
 @EnableAutoConfiguration
 @EnableScheduling
+@ComponentScan(Services.PACKAGE)
 @Import(Shop.Jobs.class)
 class Shop {
     static final String COST = "cost ";

@@ -15,8 +15,10 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Prints the processor time that all threads of a new JVM use to start the {@link Shop}: without a lock, with ShedLock and with the
@@ -33,8 +35,11 @@ class StartCostIT {
     private static final String OF_TESTS =
             "(highlander(?!-sample)|junit|assertj|awaitility|hamcrest|byte-buddy|h2|spring(-boot)?-test)-.*jar";
 
-    @Test
-    void an_application_starts_without_a_lock_with_shedlock_and_with_the_starter() throws Exception {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 300})
+    void an_application_starts_without_a_lock_with_shedlock_and_with_the_starter(int services, @TempDir Path folder)
+            throws Exception {
+        Services.compile(services, folder);
         Variant plain = new Variant("no lock", List.of());
         List<Variant> variants = new ArrayList<>(List.of(
                 plain,
@@ -48,15 +53,15 @@ class StartCostIT {
             List<Variant> order = new ArrayList<>(variants);
             for (int round = 0; round < Integer.getInteger("starts", 10); round++) {
                 for (Variant variant : order) {
-                    variant.start(server.url(server.newDatabase()));
+                    variant.start(server.url(server.newDatabase()), folder);
                 }
                 Collections.rotate(order, 1);
             }
         }
 
         System.out.printf(
-                "| | until ready, median s | range | added | classes | %d s later | range | added | classes |%n",
-                Shop.AFTERMATH.toSeconds());
+                "| %d services | until ready, median s | range | added | classes | %d s later | range | added | classes |%n",
+                services, Shop.AFTERMATH.toSeconds());
         System.out.println("|---".repeat(9) + "|");
         for (Variant each : variants) {
             System.out.printf(
@@ -82,27 +87,27 @@ class StartCostIT {
         final String title;
         final Costs ready = new Costs();
         final Costs later = new Costs();
-        private final List<String> command = new ArrayList<>();
+        private final List<String> jars;
+        private final List<String> settings;
 
         Variant(String title, List<String> library, String... settings) {
             this.title = title;
             Stream<String> common = classPath().filter(each -> !isNamed(each, SHEDLOCK) && !isNamed(each, OF_TESTS));
-            Collections.addAll(
-                    command,
+            this.jars = Stream.concat(common, library.stream()).toList();
+            this.settings = List.of(settings);
+        }
+
+        void start(String databaseUrl, Path services) throws IOException, InterruptedException {
+            List<String> command = new ArrayList<>(List.of(
                     Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                     "-cp",
-                    String.join(
-                            File.pathSeparator,
-                            Stream.concat(common, library.stream()).toList()),
+                    services + File.pathSeparator + String.join(File.pathSeparator, jars),
                     Shop.class.getName(),
                     "--spring.config.name=none", // ignores the settings of the sample
                     "--spring.sql.init.mode=always",
                     "--spring.sql.init.schema-locations=classpath:schema.sql",
-                    "--server.port=0");
-            Collections.addAll(command, settings);
-        }
-
-        void start(String databaseUrl) throws IOException, InterruptedException {
+                    "--server.port=0"));
+            command.addAll(settings);
             ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
             builder.environment().put("SPRING_DATASOURCE_URL", databaseUrl);
             Process process = builder.start();
