@@ -247,6 +247,11 @@
                   <version>8.1.0</version>
                 </artifactItem>
                 <artifactItem>
+                  <groupId>mysql</groupId>
+                  <artifactId>mysql-connector-java</artifactId>
+                  <version>8.0.25</version>
+                </artifactItem>
+                <artifactItem>
                   <groupId>org.mariadb.jdbc</groupId>
                   <artifactId>mariadb-java-client</artifactId>
                   <version>3.2.0</version>

@@ -249,6 +249,18 @@ class DefaultFenceTest extends FenceFixture {
                 .containsExactly(0L, 2L, 1L);
     }
 
+    /** Pgpool-II would take a mark for a write, and send the rest of the transaction to the primary. */
+    @Test
+    void a_read_only_transaction_gets_no_mark() throws Exception {
+        Connection report = old.begin(tied(url));
+        int before = judge.queryForObject(MARKS, Integer.class);
+
+        report.setReadOnly(true);
+        ask(report, "select bills from orders");
+
+        assertThat(judge.queryForObject(MARKS, Integer.class)).isEqualTo(before);
+    }
+
     /** The pool gives other threads its oldest idle connection first, and this thread the one that it has closed last. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})

@@ -41,6 +41,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.SimpleDriverDataSource;
 
 /** The default fence on MySQL and MariaDB, and the resets of all drivers, which need these servers too. */
 @Tag("thorough")
@@ -126,6 +127,57 @@ class FenceOnMySqlTest extends FenceFixture {
         connection.createStatement().execute("set transaction isolation level serializable");
 
         assertThat(ask(connection, "select bills from orders")).isEqualTo("0");
+    }
+
+    /** With such a URL, one connection of the driver has two sessions, and {@code setReadOnly} chooses between them. */
+    @Test
+    void a_term_spares_its_own_transaction_after_a_read_on_a_replica() throws Exception {
+        String at = newDatabase(Make.MARIADB);
+        HikariDataSource pool = pool(at.replaceFirst("//([^/]+)", "replication://$1,$1"));
+        pool.setMaximumPoolSize(1);
+        try (Connection report = next.begin(TermDataSource.of(pool))) {
+            report.setReadOnly(true);
+            ask(report, "select bills from orders");
+            report.commit();
+            report.setReadOnly(false);
+        }
+        Connection working = next.begin(TermDataSource.of(pool), BILL);
+
+        next.begin(tied(at), "select 1").commit();
+
+        working.commit();
+        assertThat(billsIn(at)).isOne();
+    }
+
+    /** A driver that reconnects by itself loses the marks in the same way. */
+    @ParameterizedTest
+    @EnumSource
+    void a_term_spares_its_own_transaction_on_a_session_that_had_lost_its_marks(Make make) throws Exception {
+        String at = newDatabase(make);
+        HikariDataSource pool = pool(at);
+        pool.setMaximumPoolSize(1);
+        next.asLoop(() -> new JdbcTemplate(TermDataSource.of(pool)).update(BILL));
+        new JdbcTemplate(pool).execute("do release_all_locks()");
+        Connection working = next.begin(TermDataSource.of(pool), BILL);
+
+        next.begin(tied(at), "select 1").commit();
+
+        working.commit();
+        assertThat(billsIn(at)).isEqualTo(2);
+    }
+
+    /** Version 8.0.25 refuses each statement of a read-only connection that does not look like a query. */
+    @Test
+    void a_read_only_transaction_works_with_an_old_connector_j() throws Exception {
+        var source = new SimpleDriverDataSource(
+                oldDriver("mysql-connector-java", "com.mysql.cj.jdbc.NonRegisteringDriver"), newDatabase(Make.MYSQL));
+        HikariDataSource pool = pool(source.getUrl());
+        pool.setDataSource(source);
+        Connection report = next.begin(TermDataSource.of(pool));
+
+        report.setReadOnly(true);
+
+        assertThat(ask(report, "select bills from orders")).isEqualTo("0");
     }
 
     @Test
@@ -243,13 +295,7 @@ class FenceOnMySqlTest extends FenceFixture {
     })
     void the_oldest_drivers_show_their_sockets(KnownDriver kind, String jar, String type) throws Exception {
         DeafRelay relay = relayTo(urlFor(kind));
-        URL[] jars = {Path.of("target/oldest-drivers", jar + ".jar").toUri().toURL()};
-        Driver driver = new URLClassLoader(jars, ClassLoader.getPlatformClassLoader())
-                .loadClass(type)
-                .asSubclass(Driver.class)
-                .getConstructor()
-                .newInstance();
-        Connection connection = driver.connect(relay.url(), new Properties());
+        Connection connection = oldDriver(jar, type).connect(relay.url(), new Properties());
         DriverSocket socket = Objects.requireNonNull(DriverSocket.of(kind, connection));
 
         socket.arm();
@@ -264,6 +310,15 @@ class FenceOnMySqlTest extends FenceFixture {
 
         assertThat(relay.awaitClose()).isEqualTo(DeafRelay.Close.RESET);
         assertThatThrownBy(() -> call.get(2, TimeUnit.MINUTES)).hasCauseInstanceOf(SQLException.class);
+    }
+
+    private static Driver oldDriver(String jar, String type) throws Exception {
+        URL[] jars = {Path.of("target/oldest-drivers", jar + ".jar").toUri().toURL()};
+        return new URLClassLoader(jars, ClassLoader.getPlatformClassLoader())
+                .loadClass(type)
+                .asSubclass(Driver.class)
+                .getConstructor()
+                .newInstance();
     }
 
     private String urlFor(KnownDriver kind) {

@@ -237,15 +237,19 @@ public final class Fence {
         }
         // The Postgres driver may also be in that mode inside a transaction of JTA.
         boolean isAutoCommit = session.driver.getAutoCommit() && state == TransactionState.IDLE;
-        if (mayQuery && lacksSessionMarks(session) && needsSessionMarks(session, isAutoCommit, sql)) {
+        // A read-only transaction locks no rows. A mark would move it from a replica to the primary, or stay on that
+        // replica.
+        boolean needsMarks = isAutoCommit || marks.isStrict() || !session.marks.isKnownToBeReadOnly(session.driver);
+        if (needsMarks && mayQuery && lacksSessionMarks(session) && needsSessionMarks(session, isAutoCommit, sql)) {
             check.ensureNoSuccessor(); // not for safety: a woken process has no time to wait for the server
             session.marks.mark(session.driver, marks);
         }
         if (!isAutoCommit && !mustLead) {
             if (session.marks instanceof PostgresMarks postgres) {
                 check.ensureNoSuccessor();
-                transactionHasMarks =
-                        postgres.markTransaction(session.driver, marks, session.equals(pooled) && postgres.has(marks));
+                transactionHasMarks = needsMarks
+                        && postgres.markTransaction(
+                                session.driver, marks, session.equals(pooled) && postgres.has(marks));
             }
             transaction = session;
         }

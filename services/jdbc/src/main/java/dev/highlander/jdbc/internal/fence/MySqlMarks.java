@@ -12,8 +12,6 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,8 +25,10 @@ final class MySqlMarks extends SessionMarks {
     private static final int NO_SUCH_SESSION = 1094;
     private static final int NOT_PERMITTED = 1095;
 
+    /** Old versions of Connector/J would refuse {@code do} on a read-only connection. */
+    private static final String SELECT = "select ";
+
     private final KnownDriver kind;
-    private final Set<Long> nodeMarks = ConcurrentHashMap.newKeySet();
     private volatile int database;
 
     MySqlMarks(KnownDriver kind, Connection driver) {
@@ -46,7 +46,7 @@ final class MySqlMarks extends SessionMarks {
                 })
                 .contains(true);
         if (hasOwnNumber && allowsSeveralLocks(driver.getMetaData())) {
-            execute(driver, "do " + lock(link));
+            execute(driver, SELECT + lock(link));
             isOwn = true;
             mayEndOwn = true;
         }
@@ -71,6 +71,12 @@ final class MySqlMarks extends SessionMarks {
         return TransactionState.IDLE;
     }
 
+    /** Connector/J would ask the server. */
+    @Override
+    boolean isKnownToBeReadOnly(Connection driver) throws SQLException {
+        return kind == KnownDriver.MARIADB && driver.isReadOnly();
+    }
+
     @Override
     void change(Connection driver, @Nullable Marks from, @Nullable Marks to) throws SQLException {
         List<String> calls = new ArrayList<>();
@@ -78,12 +84,12 @@ final class MySqlMarks extends SessionMarks {
             calls.add("release_lock(" + name(from.ofWork().orElseThrow(), "connection_id()") + ")");
         }
         if (to != null) {
-            if (nodeMarks.add(to.ofNode())) {
-                calls.add(lock(to.ofNode()));
-            }
+            // These two stay. They are taken again because the driver may have changed to another session.
+            calls.add(lock(link));
+            calls.add(lock(to.ofNode()));
             calls.add(lock(to.ofWork().orElseThrow()));
         }
-        execute(driver, "do " + String.join(", ", calls));
+        execute(driver, SELECT + String.join(", ", calls));
     }
 
     private String lock(long mark) {

@@ -70,19 +70,23 @@ final class PostgresMarks extends SessionMarks {
         support = Support.FULL;
     }
 
-    /** Names each function that a mark needs, because Postgres checks the permission even for one that it does not call. */
+    /**
+     * Names each function that a mark needs, because Postgres checks the permission even for one that it does not call. A pooler does not
+     * see those of the session, because it may pin a client that names them.
+     */
     private void askAboutSession(Connection driver) throws SQLException {
         String hasOwnNumber = "pg_catalog.pg_backend_pid() = " + BackendPid.of(driver);
-        String sql =
-                SELECT + hasOwnNumber + ", pg_catalog.inet_client_port(), " + MAY_END + ", " + call("xact_lock", ~link)
-                        + ", case when " + hasOwnNumber + " then " + call("lock", link) + " end"
-                        + ", case when pg_catalog.pg_backend_pid() = 0 then " + call("unlock", link) + " end";
-        query(driver, sql, row -> {
-            isOwn = row.getBoolean(1);
-            isDirect = isOwn && socket != null && socket.localPort() == row.getInt(2);
+        String ofAll =
+                SELECT + hasOwnNumber + ", pg_catalog.inet_client_port(), " + MAY_END + ", " + call("xact_lock", ~link);
+        String ofOwn = SELECT + hasOwnNumber + ", case when " + hasOwnNumber + " then " + call("lock", link) + " end"
+                + ", case when pg_catalog.pg_backend_pid() = 0 then " + call("unlock", link) + " end";
+        List<Boolean> seemsOwn = query(driver, ofAll, row -> {
+            isDirect = row.getBoolean(1) && socket != null && socket.localPort() == row.getInt(2);
             mayEndOwn = row.getBoolean(3);
-            return isOwn;
+            return row.getBoolean(1);
         });
+        isOwn = seemsOwn.contains(true)
+                && query(driver, ofOwn, row -> row.getBoolean(1)).contains(true);
     }
 
     /** A fork of Postgres may list the function, and yet refuse it. */
@@ -112,6 +116,11 @@ final class PostgresMarks extends SessionMarks {
     @Override
     TransactionState stateOf(Connection driver) throws SQLException {
         return TransactionState.of(driver);
+    }
+
+    @Override
+    boolean isKnownToBeReadOnly(Connection driver) throws SQLException {
+        return driver.isReadOnly();
     }
 
     /** The term's mark comes first and goes last, because a session with only the key's mark would look like that of another term. */

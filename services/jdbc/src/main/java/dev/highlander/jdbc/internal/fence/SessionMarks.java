@@ -109,6 +109,9 @@ abstract sealed class SessionMarks permits PostgresMarks, MySqlMarks {
 
     abstract TransactionState stateOf(Connection driver) throws SQLException;
 
+    /** This sends nothing. */
+    abstract boolean isKnownToBeReadOnly(Connection driver) throws SQLException;
+
     /** Gives the session the marks {@code to} instead of {@code from}, in one round trip. */
     abstract void change(Connection driver, @Nullable Marks from, @Nullable Marks to) throws SQLException;
 
