@@ -88,6 +88,7 @@ class DirectCallsTest {
                 CallsNamesake.class,
                 OtherImplementation.class,
                 Recursive.class,
+                WithMain.class,
                 SharedBody.class,
                 OfTests.class);
     }
@@ -108,6 +109,7 @@ class DirectCallsTest {
                 LazyButton.class,
                 ProvidedButton.class,
                 LookedUpButton.class,
+                ThroughStaticHelper.class,
                 ButtonAtStartToo.class);
     }
 
@@ -116,6 +118,7 @@ class DirectCallsTest {
         return each(
                 caller -> assertThat(warnings(withJob(MailsJob.class, caller))).isEmpty(),
                 AfterConstruction.class,
+                HelpersOfStart.class,
                 AfterProperties.class,
                 InitMethod.class,
                 Runner.class,
@@ -466,6 +469,46 @@ class DirectCallsTest {
         private void help() {
             mails.send();
         }
+    }
+
+    static class ThroughStaticHelper extends Caller {
+        void press() {
+            help((MailsJob) mails);
+        }
+
+        private static void help(MailsJob job) {
+            job.send();
+        }
+    }
+
+    static class HelpersOfStart extends Caller {
+        @PostConstruct
+        void load() {
+            help((MailsJob) mails);
+            new Runnable() {
+                @Override
+                public void run() {
+                    helpInnerClass();
+                }
+            }.run();
+        }
+
+        static void help(MailsJob job) {
+            job.send();
+        }
+
+        private void helpInnerClass() {
+            mails.send();
+        }
+    }
+
+    static class WithMain {
+        public static void main(String[] args) {
+            new WithMain().relay();
+        }
+
+        @ClusterSingleton("own")
+        void relay() {}
     }
 
     static class ByReference extends Caller {

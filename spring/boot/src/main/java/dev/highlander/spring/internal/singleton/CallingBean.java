@@ -139,7 +139,14 @@ final class CallingBean {
                         .forEach(atStart::add);
             }
         }
-        return methods().stream().filter(each -> !atStart.contains(each)).toList();
+        return methods().stream()
+                .filter(each -> !atStart.contains(each) && !isHelper(each))
+                .toList();
+    }
+
+    /** Such a method counts only through its callers. An inner class may be the only one, and may belong to the start. */
+    private boolean isHelper(Method method) {
+        return factory == null && Modifier.isPrivate(method.getModifiers()) && method.getAnnotations().length == 0;
     }
 
     private boolean mayBeOfStart(Method method) {

@@ -170,6 +170,8 @@ final class MethodCalls {
         private final List<Call> calls = new ArrayList<>();
         /** The signatures of the methods of this class that it calls. */
         private final Set<String> called = new LinkedHashSet<>();
+        /** The classes of which it has made an object. A call on such a class may reach that object instead of a bean. */
+        private final Set<String> instantiated = new HashSet<>();
         /** Whether it obtains another reference to the bean, such as its proxy from a field. Then the receiver of a call is unknown. */
         private boolean otherReference;
 
@@ -190,6 +192,8 @@ final class MethodCalls {
             otherReference |= isBean(Type.getReturnType(descriptor));
             if (opcode != Opcodes.INVOKESTATIC) {
                 add(owner, method, descriptor, descriptor.startsWith("()"));
+            } else if (owners.contains(owner)) {
+                called.add(method + descriptor);
             }
             // The compiler checks the receiver of a method reference like this.
             top = owner.equals("java/util/Objects") && method.equals("requireNonNull") ? top : null;
@@ -209,7 +213,10 @@ final class MethodCalls {
 
         private void add(String owner, String method, String descriptor, boolean isOnTop) {
             String type = ClassUtils.convertResourcePathToClassName(owner);
-            calls.add(new Call(name, type, method, descriptor, isOnTop ? top : null));
+            String receiver = isOnTop ? top : null;
+            if (receiver != null || !instantiated.contains(owner)) {
+                calls.add(new Call(name, type, method, descriptor, receiver));
+            }
             if (owners.contains(owner)) {
                 called.add(method + descriptor);
             }
@@ -244,6 +251,9 @@ final class MethodCalls {
 
         @Override
         public void visitTypeInsn(int opcode, String type) {
+            if (opcode == Opcodes.NEW) {
+                instantiated.add(type);
+            }
             otherReference |= opcode == Opcodes.CHECKCAST && owners.contains(type);
             top = opcode == Opcodes.CHECKCAST ? top : null;
         }
