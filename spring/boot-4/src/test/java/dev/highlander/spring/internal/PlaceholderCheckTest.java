@@ -104,6 +104,21 @@ class PlaceholderCheckTest {
     }
 
     @Test
+    void a_misspelt_namespace_is_refused_unless_the_right_one_is_set_too() {
+        onLockFiles("highlander.namspace=shop")
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .rootCause()
+                        .isInstanceOf(SetupException.class)
+                        .hasMessageContaining("highlander.namspace"));
+
+        for (String harmless : List.of("highlander.namespace=shop highlander.namspace=shop", "highlander.name=shop")) {
+            onLockFiles(harmless.split(" ", -1))
+                    .run(context -> assertThat(context).hasNotFailed());
+        }
+    }
+
+    @Test
     void any_other_value_is_kept_and_the_warning_names_the_variable() {
         onLockFiles(
                         "highlander.node=a-$(POD)",

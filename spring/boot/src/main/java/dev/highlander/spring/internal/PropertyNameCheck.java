@@ -21,6 +21,7 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 public final class PropertyNameCheck implements BeanFactoryPostProcessor {
     private static final System.Logger LOG = System.getLogger("dev.highlander.spring");
     private static final String PREFIX = DeclaredProperties.PREFIX;
+    private static final String NAMESPACE = PREFIX + "namespace";
 
     /** The names of all properties, without their prefix. */
     public static final List<String> KNOWN = DeclaredProperties.names().stream()
@@ -45,6 +46,21 @@ public final class PropertyNameCheck implements BeanFactoryPostProcessor {
                         "Highlander ignores the unknown property {0}. The nearest known name is {1}.",
                         name,
                         nearest));
+    }
+
+    /** Call this before the locks of a deployment are opened, because they would have the default namespace. */
+    public void refuseMisspeltNamespace() {
+        if (environment.containsProperty(NAMESPACE)) {
+            return;
+        }
+        unknown().forEach((name, nearest) -> {
+            if (nearest.equals(NAMESPACE) && isCloseMiss(name.substring(PREFIX.length()))) {
+                throw new SetupException(
+                        name + " is not " + NAMESPACE
+                                + ", so this instance would not exclude the instances that have that namespace.",
+                        "Correct it. If other instances already run with this spelling, stop them first, or two copies will run.");
+            }
+        });
     }
 
     /** Maps each unknown name to the nearest known one. */

@@ -16,6 +16,7 @@ import dev.highlander.spring.HighlanderProperties;
 import dev.highlander.spring.HighlanderProperties.LockService;
 import dev.highlander.spring.internal.Beans;
 import dev.highlander.spring.internal.DeclaredProperties;
+import dev.highlander.spring.internal.PropertyNameCheck;
 import dev.highlander.spring.internal.SetupException;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -73,7 +74,11 @@ public final class LocksFactory {
 
     /** Opens the locks. A test gets temporary locks if it names no lock service and has no suitable database. */
     public Locks open() {
-        return isTest() ? PlaceCheck.skipped(this::forTest) : configured();
+        if (isTest()) {
+            return PlaceCheck.skipped(this::forTest);
+        }
+        beans.getBeanProvider(PropertyNameCheck.class).ifAvailable(PropertyNameCheck::refuseMisspeltNamespace);
+        return configured();
     }
 
     /** A test seldom has the variables of a deployment, and shares its keys with none. */
