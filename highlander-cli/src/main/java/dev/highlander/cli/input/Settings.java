@@ -251,11 +251,12 @@ public final class Settings {
         if (Files.isReadable(path)) {
             return ConfigFile.read(path, known, shown(CONFIG));
         }
-        String shown = PrintableText.of(path.toString());
+        String shown = (Files.exists(path) ? "" : "the folder of ") + "the configuration file "
+                + PrintableText.of(path.toString());
         doubtFallback(
-                "This user can't read the configuration file " + shown
+                "This user can't read " + shown
                         + ", so its options are ignored. If you need them, use sudo or give --config another file.",
-                "this user can't read the configuration file " + shown);
+                "this user can't read " + shown);
         return null;
     }
 

@@ -80,7 +80,7 @@ public record JobFile(Path path, List<JobDefinition> entries, List<String> error
     static String undeclared(JobDefinition job, String what) {
         return "The job " + job.key() + " " + what
                 + ". Give it a schedule, or restart: always if it is a daemon; to switch it off, also add enabled: false."
-                + " A restart in defaults does not count beside scheduled jobs.";
+                + " A restart in defaults does not count beside scheduled jobs, so repeat it in the job.";
     }
 
     /** Puts the place of {@code job} before {@code text}. */

@@ -22,10 +22,12 @@ public record UnresolvedVariable(String text, String warning, Optional<String> h
             Pattern.compile("\\$\\{" + NAME + "(:[^}\\p{Cntrl}]*+)?}|\\$\\(" + NAME + "\\)");
     private static final Pattern SECRET_IN_URL = Pattern.compile("[?&]secret=(" + VARIABLE + ")(&|$)");
 
-    private static final String CREDENTIAL = "(?=[\\w.-]*?(?:user|password|pwd|secret))[\\w.-]++=";
-    /** The login before a host, and the parameters with a credential. Some drivers separate those with semicolons. */
-    private static final Pattern CREDENTIALS = Pattern.compile(
-            "(?i)(?<=(?<!file)://|:thin:)[^?]*@|[?&]" + CREDENTIAL + "[^&]*+|;" + CREDENTIAL + "[^;]*+");
+    private static final String OF_CLIENT =
+            "(?=[\\w.-]*?(?:user|password|pwd|secret|app(?:lication)?_?name))[\\w.-]++=";
+
+    /** The login before a host, and the parameters with a credential or the client's name. Some drivers separate those with semicolons. */
+    private static final Pattern CLIENT_PARTS =
+            Pattern.compile("(?i)(?<=(?<!file)://|:thin:)[^?]*@|[?&]" + OF_CLIENT + "[^&]*+|;" + OF_CLIENT + "[^;]*+");
 
     private static final String CORRECT = "Set the variable, or write the value itself.";
     private static final String STOP_ALL =
@@ -74,7 +76,7 @@ public record UnresolvedVariable(String text, String warning, Optional<String> h
         }
         Optional<String> inPlace = switch (kind) {
             case SCOPE -> Optional.of(text);
-            case URL -> firstIn(CREDENTIALS.matcher(value).replaceAll(""));
+            case URL -> firstIn(CLIENT_PARTS.matcher(value).replaceAll(""));
             default -> Optional.empty();
         };
         return Optional.of(new UnresolvedVariable(

@@ -39,6 +39,9 @@ class PlaceCheckTest {
             redis://:a/$(HIDDEN)@cache?servers=1               | false
             redis-sentinel://a?sentinel-password=a;${HIDDEN}   | false
             jdbc:postgresql://db/app?sslPassword=${HIDDEN}     | false
+            jdbc:postgresql://db/app?ApplicationName=$(HIDDEN) | false
+            postgres://db/app?application_name=a-${HIDDEN}     | false
+            mongodb://db/app?appName=${HIDDEN}                 | false
             jdbc:sqlserver://db;PASSWORD=a&${HIDDEN};encrypt=1 | false
             jdbc:oracle:thin:app/${HIDDEN}@db:1521/app         | false
             """)
