@@ -1,6 +1,7 @@
 package dev.highlander.dist;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -176,7 +177,10 @@ class RealCronIT {
         Set<String> ofCron = mails(false);
         assertThat(ofCron).hasSize(3).contains("[dba, ops@example.com] März");
         ofCron.add(SILENT_FAILURE);
-        assertThat(mails(true)).isEqualTo(ofCron);
+        assertThat(mails(true))
+                .as("the agent's mails, which have no accents of Latin-1")
+                .containsExactlyInAnyOrderElementsOf(
+                        ofCron.stream().map(mail -> mail.replace('ä', '\uFFFD')).toList());
     }
 
     /** Returns the surroundings that each line has seen, by its name. */
@@ -200,19 +204,17 @@ class RealCronIT {
                         .sorted()
                         .toList();
                 String body = mail.split("\n\n", 2)[1];
-                mails.add(to + " " + (ofAgent ? outputIn(mail, body) : body.strip()));
+                mails.add(to + " " + (ofAgent ? outputIn(body) : body.strip()));
             }
         }
         return mails;
     }
 
-    /** Decodes the agent's mail as a mail program does. Its body has the facts of the run, and then the output. */
-    private static String outputIn(String mail, String body) throws IOException {
-        String bytes = Pattern.compile("=(\\p{XDigit}{2})")
-                .matcher(body.replace("=\n", ""))
-                .replaceAll(code -> Character.toString(Integer.parseInt(code.group(1), 16)));
-        String text = new String(bytes.getBytes(ISO_8859_1), mail.replaceFirst("(?s).*?charset=(\\S+).*", "$1"));
+    /** The body of the agent's mail has the facts of the run, and then the output. */
+    private static String outputIn(String body) {
+        String text = new String(body.getBytes(ISO_8859_1), UTF_8);
         String output = text.split("\n\n", 2)[1].strip();
+        assertThat(text.contains("not UTF-8")).as(text).isEqualTo(output.contains("\uFFFD"));
         return output.isEmpty() ? text.split(" ", 2)[0] : output;
     }
 

@@ -1,7 +1,5 @@
 package dev.highlander.cli.agent;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.highlander.cli.agent.NoticeSender.Channel;
 import dev.highlander.cli.jobfile.JobDefinition;
 import dev.highlander.internal.job.record.Notice;
@@ -53,9 +51,6 @@ final class JobNotices {
         Process startNotice(List<String> words, Map<String, String> facts, byte[] input) throws IOException;
 
         Process startMail(List<String> words, byte[] text) throws IOException;
-
-        /** The variables of the job, as far as they can be read. */
-        Map<String, String> variables();
     }
 
     JobNotices(JobDefinition job, String node, NoticeSender sender) {
@@ -132,8 +127,7 @@ final class JobNotices {
         if (!to.isEmpty()) {
             sender.send(
                     Channel.mailOf(job.key()),
-                    () -> Optional.of(
-                            programs.startMail(Mail.command(to), mail.text(to, RunOutput.Copy.EMPTY, UTF_8))));
+                    () -> Optional.of(programs.startMail(Mail.command(to), mail.text(to, RunOutput.Copy.EMPTY))));
         }
     }
 
@@ -157,8 +151,7 @@ final class JobNotices {
         }
         List<String> to = job.audience().mailTo();
         Mail mail = Mail.of(job.key(), notice, isLimited ? silent.remark(notice) : "");
-        Process sendmail = programs.startMail(
-                Mail.command(to), mail.text(to, output, OutputCharset.of(output, programs::variables)));
+        Process sendmail = programs.startMail(Mail.command(to), mail.text(to, output));
         if (isLimited) {
             silent.mailed(notice, () -> !sendmail.isAlive() && sendmail.exitValue() == 0);
         }

@@ -47,8 +47,8 @@ record JobProcessStarter(
         return start(words, Map.of(), new StartScript(Path.of("/"), variables(), text));
     }
 
-    @Override
-    public Map<String, String> variables() {
+    /** The variables of the job, as far as they can be read. */
+    private Map<String, String> variables() {
         try {
             return setup.present();
         } catch (IOException e) {

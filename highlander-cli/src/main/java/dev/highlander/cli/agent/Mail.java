@@ -1,6 +1,5 @@
 package dev.highlander.cli.agent;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.highlander.cli.jobfile.JobDefinition;
@@ -10,13 +9,11 @@ import dev.highlander.internal.request.NodeNames;
 import dev.highlander.internal.request.Sentences;
 import dev.highlander.job.RunRecord;
 import dev.highlander.lock.Key;
-import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Base64;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -29,11 +26,15 @@ public record Mail(String subject, String facts) {
     /** The path is fixed, so that no variable chooses the program. */
     private static final String SENDMAIL = "/usr/sbin/sendmail";
 
-    private static final int MAX_LINE_LENGTH = 76;
+    /** Mail programs refuse or damage control characters, and lines of 1000 bytes. A character has up to four bytes. */
+    private static final Pattern UNSAFE = Pattern.compile("(?md)[\\p{Cntrl}&&[^\\t\\n]]|^.{240}");
+
+    private static final Base64.Encoder BASE64 = Base64.getMimeEncoder(76, new byte[] {'\n'});
     /** As many characters as always fit in one encoded word of a header. */
     private static final Pattern WORD = Pattern.compile("(?s).{1,9}");
 
-    private static final HexFormat HEX = HexFormat.of().withUpperCase();
+    /** Stands for bytes that are not UTF-8. */
+    private static final String UNREADABLE = "\uFFFD";
 
     /** Why this machine can't send the mail of {@code job}, as far as that is known without trying. */
     public static Optional<String> hindrance(JobDefinition job) {
@@ -94,22 +95,35 @@ public record Mail(String subject, String facts) {
                         shared, to, from, Sentences.word(shared), Sentences.word(from)));
     }
 
-    /** Sendmail adds the sender and the date. */
-    byte[] text(List<String> recipients, RunOutput.Copy output, Charset charset) {
-        String body = facts
-                + (output.leftOut() > 0 ? "\nThe first " + output.leftOut() + " bytes of the output are left out." : "")
-                + "\n\n";
+    /** Sendmail adds the sender and the date. An ordinary text is not encoded, because simple readers of mail decode nothing. */
+    byte[] text(List<String> recipients, RunOutput.Copy output) {
+        String body = body(output);
+        boolean isEncoded = UNSAFE.matcher(body).find();
         return String.join(
                         "\n",
                         "To: " + String.join(",\n ", recipients),
                         "Subject: " + header("[highlander] " + subject),
                         "Auto-Submitted: auto-generated",
                         "MIME-Version: 1.0",
-                        "Content-Type: text/plain; charset=" + charset.name(),
-                        "Content-Transfer-Encoding: quoted-printable",
+                        "Content-Type: text/plain; charset=UTF-8",
+                        "Content-Transfer-Encoding: " + (isEncoded ? "base64" : "8bit"),
                         "",
-                        quoted(body.getBytes(charset)) + quoted(output.bytes()))
-                .getBytes(US_ASCII);
+                        isEncoded ? BASE64.encodeToString(body.getBytes(UTF_8)) + "\n" : body)
+                .getBytes(UTF_8);
+    }
+
+    private String body(RunOutput.Copy output) {
+        StringBuilder body = new StringBuilder(facts);
+        String text = new String(output.bytes(), UTF_8);
+        if (output.leftOut() > 0) {
+            body.append("\nThe first " + output.leftOut() + " bytes of the output are left out.");
+            text = text.replaceFirst("^" + UNREADABLE + "{1,3}", ""); // the copy may begin within a character
+        }
+        if (text.contains(UNREADABLE)) {
+            body.append("\nParts of the output are not UTF-8, and appear as " + UNREADABLE
+                    + ". If these are accents, give the job a locale with UTF-8, such as LANG=C.UTF-8.");
+        }
+        return body + "\n\n" + text + (text.isEmpty() || text.endsWith("\n") ? "" : "\n");
     }
 
     private static String occasion(RunRecord entry) {
@@ -132,29 +146,5 @@ public record Mail(String subject, String facts) {
                                 + Base64.getEncoder()
                                         .encodeToString(word.group().getBytes(UTF_8)) + "?=")
                         .collect(Collectors.joining("\n "));
-    }
-
-    /** Encodes as quoted-printable, because mail programs refuse or damage long lines and control characters. */
-    private static String quoted(byte[] bytes) {
-        StringBuilder text = new StringBuilder();
-        int column = 0;
-        for (int i = 0; i < bytes.length; i++) {
-            byte next = bytes[i];
-            if (next == '\n') {
-                text.append('\n');
-                column = 0;
-                continue;
-            }
-            boolean endsLine = i + 1 == bytes.length || bytes[i + 1] == '\n';
-            boolean isPlain = (next == ' ' || next == '\t') ? !endsLine : next > ' ' && next <= '~' && next != '=';
-            String encoded = isPlain ? Character.toString(next) : "=" + HEX.toHexDigits(next);
-            if (column + encoded.length() >= MAX_LINE_LENGTH) {
-                text.append("=\n");
-                column = 0;
-            }
-            text.append(encoded);
-            column += encoded.length();
-        }
-        return text + (column > 0 ? "\n" : "");
     }
 }

@@ -1,6 +1,6 @@
 package dev.highlander.cli.agent;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.cli.jobfile.JobFile;
@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -57,13 +56,8 @@ class JobNoticesTest implements JobNotices.Programs {
 
     @Override
     public Process startMail(List<String> words, byte[] text) throws IOException {
-        mails.add(new String(text, US_ASCII).replace("=\n", ""));
+        mails.add(new String(text, UTF_8));
         return new ProcessBuilder("true").start();
-    }
-
-    @Override
-    public Map<String, String> variables() {
-        return Map.of();
     }
 
     @Test
@@ -76,23 +70,6 @@ class JobNoticesTest implements JobNotices.Programs {
         sender.finish();
 
         assertThat(mails).hasSize(4);
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "4dc3a4, 0, de_DE.ISO-8859-1, UTF-8",
-        "82ac4defbfbd, 7, C, UTF-8",
-        "4de472, 0, de_DE.UTF-8, UTF-8",
-        "4de472, 0, de_DE, ISO-8859-1",
-        "4de472, 0, de_DE@euro, ISO-8859-15",
-        "4de472, 0, pl_PL.iso88592@x, ISO-8859-2",
-    })
-    void a_mail_names_the_character_set_of_its_output(String hex, long leftOut, String locale, String charset) {
-        RunOutput.Copy output = new RunOutput.Copy(HexFormat.of().parseHex(hex), leftOut);
-
-        assertThat(OutputCharset.of(output, () -> Map.of("LANG", "ru_RU.KOI8-R", "LC_CTYPE", locale))
-                        .name())
-                .isEqualTo(charset);
     }
 
     @ParameterizedTest

@@ -87,9 +87,8 @@ class MailTest extends Agents {
                 .satisfiesExactlyInAnyOrder(
                         mail -> assertThat(mail)
                                 .startsWith("nobody@")
-                                .contains("] report on a: succeeded\n", "\n\nBcc: nobody\n.\na=3D=00=0D=20\nend\n"),
-                        mail -> assertThat(mail.replace("=\n", ""))
-                                .contains(" 4465 bytes", "\n" + "0".repeat(65_534) + "7\n"),
+                                .contains("] report on a: succeeded\n", "\n\nBcc: nobody\n.\na=\0\r \nend\n"),
+                        mail -> assertThat(mail).contains(" 4465 bytes", "\n" + "0".repeat(65_534) + "7\n"),
                         mail -> assertThat(mail).contains("] broken on a: failed\n", "exit status 3", "retry"),
                         mail -> assertThat(mail)
                                 .contains("] broken on a: failed\n", "try 2")
@@ -130,7 +129,7 @@ class MailTest extends Agents {
 
         assertThat(mails())
                 .satisfiesExactlyInAnyOrder(
-                        mail -> assertThat(mail.replace("=\n", "")).contains("] poll on a: failed\n", "once a day"),
+                        mail -> assertThat(mail).contains("] poll on a: failed\n", "once a day"),
                         mail -> assertThat(mail)
                                 .contains(
                                         "] shop has moved from a to b\n",
@@ -141,6 +140,7 @@ class MailTest extends Agents {
     private List<String> mails() throws IOException {
         return Stream.of(Files.readString(directory.resolve("mail/root")).split("(?m)^From ", -1))
                 .skip(1)
+                .map(MailTextTest::decoded)
                 .toList();
     }
 }
