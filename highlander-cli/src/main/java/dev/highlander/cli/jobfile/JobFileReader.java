@@ -44,7 +44,7 @@ final class JobFileReader {
     static List<JobDefinition> read(String text, boolean asRoot, Errors errors) {
         JobFileReader reader = new JobFileReader(asRoot, errors);
         try {
-            List<Yaml> documents = YamlSyntax.parse(text, errors);
+            List<Yaml> documents = YamlSyntax.parse(text);
             if (documents.isEmpty()) {
                 throw new Refusal(1, "The file is empty. " + FORM);
             }

@@ -11,15 +11,11 @@ import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /**
- * Parses YAML, and explains its syntax errors. A value that lacks quotes gets them in memory, so that the errors after it are
- * found too. The library's messages are never shown, because they quote the file, and a variable may hold a secret.
+ * Parses YAML, and explains its first syntax error. The library's messages are never shown, because they quote the file,
+ * and a variable may hold a secret.
  */
 final class YamlSyntax {
-    /** Each repair parses the file again. */
-    private static final int MAX_REPAIRS = 20;
-
-    private static final Pattern SETTING = Pattern.compile("( *+(?:([\\w-]++):|-)[ \t]++)(\\S.*)");
-    private static final Pattern BARE_SCHEDULE = Pattern.compile("(?i) *+schedule:[ \t]++(\\*[ \t/,]|@).*");
+    private static final Pattern SETTING = Pattern.compile(" *+(?:([\\w-]++):|-)[ \t]++(\\S.*)");
     private static final Pattern ODD_INDENT = Pattern.compile(" *+[\\h&&[^ ]]\\h*+[^#].*");
     private static final Pattern BRACKETED = Pattern.compile("[^:]*+: ++[\\[{]");
     private static final Pattern NO_SPACE = Pattern.compile(" *+[\\w-]++(:\\S| *+=)");
@@ -31,43 +27,34 @@ final class YamlSyntax {
             "A list in [ ] or a mapping in { } is not valid here. Close it, and put quotes around each"
                     + " value that has one of # , : [ ] { } or begins with a sign, as in [echo, \"#1\"].";
 
-    private final Errors errors;
-    private String source;
+    private final String source;
 
-    private YamlSyntax(String text, Errors errors) {
+    private YamlSyntax(String text) {
         this.source = text.replace("\r\n", "\n").replace('\r', '\n');
-        this.errors = errors;
     }
 
-    /** Returns the documents that are not empty. Throws a {@link Refusal} for an error that ends the check. */
-    static List<Yaml> parse(String text, Errors errors) {
-        return new YamlSyntax(text, errors).parse();
+    /** Returns the documents that are not empty. Throws a {@link Refusal} for the first error. */
+    static List<Yaml> parse(String text) {
+        return new YamlSyntax(text).parse();
     }
 
     private List<Yaml> parse() {
         refuseControlCharacters();
-        for (int repairs = 0; ; repairs++) {
-            int line;
-            try {
-                return YamlTree.of(source);
-            } catch (YamlTree.NeedsQuotes e) {
-                line = e.line;
-                if (!quote(line)) {
-                    throw new Refusal(
-                            line,
-                            "YAML takes a value for a tag, a mapping or an unknown alias, because it begins with !, { or"
-                                    + " *. Put the value in quotes.");
-                }
-            } catch (MarkedYamlEngineException e) {
-                line = repair(e);
-            } catch (YamlEngineException | IllegalArgumentException e) {
-                throw new Refusal(
-                        Errors.WHOLE_FILE,
-                        "The file is not valid YAML. Check its \\ escapes, and lines that begin with a percent sign.");
-            }
-            if (repairs == MAX_REPAIRS) {
-                throw new Refusal(line, "The check stopped here. Correct the errors so far, and check again.");
-            }
+        try {
+            return YamlTree.of(source);
+        } catch (YamlTree.NeedsQuotes e) {
+            throw new Refusal(
+                    e.line,
+                    hintAboutQuotes(e.line)
+                            .orElse(
+                                    "YAML takes a value for a tag, a mapping or an unknown alias, because it begins with !, { or"
+                                            + " *. Put the value in quotes."));
+        } catch (MarkedYamlEngineException e) {
+            throw explain(e);
+        } catch (YamlEngineException | IllegalArgumentException e) {
+            throw new Refusal(
+                    Errors.WHOLE_FILE,
+                    "The file is not valid YAML. Check its \\ escapes, and lines that begin with a percent sign.");
         }
     }
 
@@ -86,19 +73,18 @@ final class YamlSyntax {
         }
     }
 
-    /** Reports and repairs the cause of {@code e}, and returns its line. */
-    private int repair(MarkedYamlEngineException e) {
+    private Refusal explain(MarkedYamlEngineException e) {
         int found = e.getProblemMark().map(Mark::getLine).orElse(0) + 1;
         int begun = e.getContextMark().map(mark -> mark.getLine() + 1).orElse(found);
         String context = String.valueOf(e.getContext());
         if (ODD_INDENT.matcher(line(found)).matches()) {
-            throw oddIndent(found);
+            return oddIndent(found);
         }
         if (String.valueOf(e.getProblem()).contains("(TAB)")) {
-            throw new Refusal(found, "The line has a tab outside a value. Replace it with a space.");
+            return new Refusal(found, "The line has a tab outside a value. Replace it with a space.");
         }
         if (context.contains("quoted scalar")) {
-            throw new Refusal(
+            return new Refusal(
                     begun,
                     context.contains("double")
                             ? "A \\ in double quotes begins an escape, and YAML does not know this one. Use single quotes, or"
@@ -106,31 +92,32 @@ final class YamlSyntax {
                             : "A quote is never closed. Add the closing quote.");
         }
         if (context.contains("flow")) {
-            throw new Refusal(context.contains("node") ? found : begun, BRACKETS);
+            return new Refusal(context.contains("node") ? found : begun, BRACKETS);
         }
         int line = context.contains("simple key") ? begun : found;
-        if (quote(line)) {
-            return line;
+        Optional<String> hint = hintAboutQuotes(line);
+        if (hint.isPresent()) {
+            return new Refusal(line, hint.get());
         }
         if (BRACKETED.matcher(line(line)).lookingAt()) {
-            throw new Refusal(line, BRACKETS);
+            return new Refusal(line, BRACKETS);
         }
         if (!CronLine.possibleUser(line(line)).isEmpty() || line(line).startsWith("*/")) {
-            throw new Refusal(line, "This is a line of a crontab. Convert the file with agent --import.");
+            return new Refusal(line, "This is a line of a crontab. Convert the file with agent --import.");
         }
         // YAML takes KEY:VALUE for a text that goes on, and so fails in the next line.
         for (int near = Math.max(1, line - 1); near <= line; near++) {
             if (line(near).contains("\u00a0")) {
-                throw noBreakSpace(near);
+                return noBreakSpace(near);
             }
             if (line(near).startsWith("```")) {
-                throw new Refusal(near, "The line is a Markdown code fence. Remove the lines with ```.");
+                return new Refusal(near, "The line is a Markdown code fence. Remove the lines with ```.");
             }
             if (NO_SPACE.matcher(line(near)).lookingAt()) {
-                throw new Refusal(near, "The key has no colon and space after it. Write KEY: VALUE.");
+                return new Refusal(near, "The key has no colon and space after it. Write KEY: VALUE.");
             }
         }
-        throw new Refusal(
+        return new Refusal(
                 line,
                 "The line is not valid YAML here. Write KEY: VALUE, indent it like the keys beside it, and check the quotes"
                         + " in the lines above.");
@@ -150,13 +137,10 @@ final class YamlSyntax {
         return source.lines().skip(number - 1L).findFirst().orElse("");
     }
 
-    /** Puts the value in line {@code number} in quotes, if it needs them. Does the same for all later schedules. */
-    private boolean quote(int number) {
-        StringBuilder repaired = new StringBuilder();
-        int at = 0;
+    /** Whether line {@code number} is among the variables of a job, or is their key. */
+    private boolean isInEnvironment(int number) {
         int environment = -1; // the indentation of the key, while its variables follow
-        for (String line : (Iterable<String>) source.lines()::iterator) {
-            at++;
+        for (String line : source.lines().limit(number).toList()) {
             String content = line.stripLeading();
             int indent = line.length() - content.length();
             if (indent <= environment && !content.isEmpty() && !content.startsWith("#")) {
@@ -165,36 +149,22 @@ final class YamlSyntax {
             if (environment < 0 && ENVIRONMENT.matcher(content).find()) {
                 environment = indent;
             }
-            String next = line;
-            if (at == number || (at > number && BARE_SCHEDULE.matcher(line).matches())) {
-                next = quoted(line, at, environment >= 0);
-                if (at == number && next.equals(line)) {
-                    return false;
-                }
-            }
-            repaired.append(next).append('\n');
         }
-        source = repaired.toString();
-        return at >= number;
+        return environment >= 0;
     }
 
-    private String quoted(String line, int number, boolean isSecret) {
-        Matcher setting = SETTING.matcher(line);
+    /** Returns empty unless the value in line {@code number} needs quotes. */
+    private Optional<String> hintAboutQuotes(int number) {
+        Matcher setting = SETTING.matcher(line(number));
         if (!setting.matches()) {
-            return line;
+            return Optional.empty();
         }
-        String key = setting.group(2) == null ? "" : setting.group(2);
-        String value = COMMENT.matcher(setting.group(3)).replaceFirst("").strip();
-        boolean isShown = !isSecret && SHOWN.contains(key.toLowerCase(Locale.ROOT));
-        Optional<String> cause = cause(value, isShown);
-        if (cause.isEmpty()) {
-            return line;
-        }
-        errors.add(
-                number,
-                "YAML can't read this value without quotes, because it " + cause.get() + ". "
-                        + (isShown ? "Write " + key + ": " + Yaml.quoted(value) : "Put it in single quotes."));
-        return setting.group(1) + Yaml.quoted(value);
+        String key = setting.group(1) == null ? "" : setting.group(1);
+        String value = COMMENT.matcher(setting.group(2)).replaceFirst("").strip();
+        boolean isShown = !isInEnvironment(number) && SHOWN.contains(key.toLowerCase(Locale.ROOT));
+        String remedy = isShown ? "Write " + key + ": " + Yaml.quoted(value) : "Put it in single quotes.";
+        return cause(value, isShown)
+                .map(why -> "YAML can't read this value without quotes, because it " + why + ". " + remedy);
     }
 
     private static Optional<String> cause(String value, boolean isShown) {

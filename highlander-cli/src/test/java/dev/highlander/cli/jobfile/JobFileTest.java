@@ -336,15 +336,26 @@ class JobFileTest {
     }
 
     @Test
-    void all_errors_come_at_once_even_after_values_without_quotes() throws IOException {
-        List<String> errors = errors("jobs:\n"
-                + lines(30, i -> "  j" + i + ":\n    shell: x\n    schedule: */5 * * * *")
-                + "  last:\n    shell: echo a: b\n    schedule: @daily # at night\n    retrys: 3\n");
+    void the_first_value_that_needs_quotes_is_shown_with_them() throws IOException {
+        assertThat(errors(job("schedule: */5 * * * *\nshell: echo a: b")))
+                .singleElement()
+                .asString()
+                .startsWith("jobs.yaml:3: ")
+                .endsWith("Write schedule: \"*/5 * * * *\"");
+        assertThat(errors(job("shell: echo a: b"))).singleElement().asString().endsWith("Write shell: \"echo a: b\"");
+        assertThat(errors(job("shell: x\nschedule: @daily # at night")))
+                .singleElement()
+                .asString()
+                .endsWith("Write schedule: \"@daily\"");
+    }
 
-        assertThat(errors).hasSize(33);
-        assertThat(errors.get(0)).startsWith("jobs.yaml:4: ").endsWith("Write schedule: \"*/5 * * * *\"");
-        assertThat(errors.get(31)).endsWith("Write schedule: \"@daily\"");
-        assertThat(errors.get(32)).isEqualTo("jobs.yaml:95: The key \"retrys\" is unknown. Did you mean retries?");
+    @Test
+    void all_errors_of_valid_yaml_come_at_once() throws IOException {
+        List<String> errors =
+                errors("jobs:\n" + lines(30, i -> "  j" + i + ":\n    shell: x\n    every: 1h\n    retrys: 3"));
+
+        assertThat(errors).hasSize(30);
+        assertThat(errors.get(29)).isEqualTo("jobs.yaml:121: The key \"retrys\" is unknown. Did you mean retries?");
     }
 
     @ParameterizedTest
