@@ -96,7 +96,7 @@
                 <param>dev.highlander.internal.lifeline.AnnouncementFormat</param>
                 <param>dev.highlander.supervisor.ChildState*</param>
                 <param>dev.highlander.supervisor.Refusals</param>
-                <param>dev.highlander.supervisor.RestartWindow</param>
+                <param>dev.highlander.internal.supervisor.RestartWindow</param>
                 <param>dev.highlander.supervisor.Backoff</param>
                 <param>dev.highlander.supervisor.Restart</param>
                 <param>dev.highlander.lock.Lease</param>

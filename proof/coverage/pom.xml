@@ -139,7 +139,7 @@
                 <include>dev/highlander/supervisor/Exit.class</include>
                 <include>dev/highlander/supervisor/Refusals.class</include>
                 <include>dev/highlander/supervisor/Restart.class</include>
-                <include>dev/highlander/supervisor/RestartWindow.class</include>
+                <include>dev/highlander/internal/supervisor/RestartWindow.class</include>
                 <include>dev/highlander/supervisor/Shutdown.class</include>
                 <include>dev/highlander/time/LeapDetector.class</include>
                 <include>dev/highlander/time/ThreadAgenda*.class</include>

@@ -88,7 +88,9 @@ module dev.highlander.core {
     exports dev.highlander.internal.settings to
             dev.highlander.cluster,
             dev.highlander.jdbc,
+            dev.highlander.kubernetes,
             dev.highlander.postgres,
+            dev.highlander.redis,
             dev.highlander.spring;
     exports dev.highlander.internal.shared to
             dev.highlander.cluster,

@@ -85,10 +85,10 @@ class ArchitectureTest {
     private static final String MACHINES = "dev\\.highlander\\.("
             + "internal\\.singleton\\.(SingletonMachine|StopRules|ProgressWatch|HaltReprieve|LeaseDisturbances|report\\.(FailureSeries|LostWaits|TransactionSearch))"
             + "|internal\\.\\w+\\.((Location|Move|Placement|Request|Standstill)Machine|StandstillRecords|PauseCopy|RollCall|WindDown|LastHolder|NodeNames|Balance|Mobility|FailingKeys|Failures)"
-            + "|internal\\.shared\\.Gossip" + "|internal\\.supervisor\\.OutageStop"
+            + "|internal\\.shared\\.Gossip" + "|internal\\.supervisor\\.(OutageStop|RestartWindow)"
             + "|internal\\.reservation\\.(Reservation(Machine|Wait|Action|Status)?|TallyMachine|WaitTally|ReclaimMachine)"
             + "|internal\\.job\\.\\w+\\.(Job(Machine|Term|Record|Action|Queue)|Outlast|ResumePoint|InstanceDelay|Backlog|Turn|ManualRunAnswer|Ticks|Entries|FailedRuns|Notices?|Suspicions?|RunId|Stall|Acknowledgement|BackgroundWork)"
-            + "|supervisor\\.(SupervisorMachine|ChildStates?|RestartWindow|Refusals)"
+            + "|supervisor\\.(SupervisorMachine|ChildStates?|Refusals)"
             + ")(\\$.*)?";
 
     private static final JavaClasses CORE = new ClassFileImporter()

@@ -8,7 +8,7 @@ import dev.highlander.cli.input.Settings;
 import dev.highlander.cli.input.Settings.Origin;
 import dev.highlander.cli.log.LogFormat;
 import dev.highlander.cli.log.Logging;
-import dev.highlander.spi.SpellingSuggestion;
+import dev.highlander.internal.settings.SpellingSuggestion;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;

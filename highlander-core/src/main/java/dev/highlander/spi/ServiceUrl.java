@@ -1,10 +1,10 @@
 package dev.highlander.spi;
 
+import dev.highlander.internal.settings.PercentEscapes;
 import dev.highlander.internal.settings.ServiceSwitch;
+import dev.highlander.internal.settings.TextFile;
 import dev.highlander.lock.LockSettings;
 import dev.highlander.spi.LockServiceProvider.Context;
-import java.net.URLDecoder;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -38,7 +38,8 @@ public final class ServiceUrl {
     public static ServiceUrl of(LockSettings settings, LockServiceProvider provider) {
         String rest = settings.url().substring(settings.url().indexOf(':') + 1);
         int query = rest.indexOf('?');
-        ServiceUrl url = new ServiceUrl(decode(query < 0 ? rest : rest.substring(0, query)), settings);
+        ServiceUrl url =
+                new ServiceUrl(PercentEscapes.decode(query < 0 ? rest : rest.substring(0, query), "The URL"), settings);
         if (query >= 0) {
             for (String parameter : rest.substring(query + 1).split("&", -1)) {
                 if (!parameter.isEmpty()) {
@@ -75,7 +76,7 @@ public final class ServiceUrl {
                             ? "The URL has an unknown parameter after its secret. Write an & in a secret as %26."
                             : unknownSetting(provider, name));
         }
-        String value = equals < 0 ? "true" : decode(parameter.substring(equals + 1));
+        String value = equals < 0 ? "true" : PercentEscapes.decode(parameter.substring(equals + 1), "The URL");
         String earlier = values.put(name, value);
         if (earlier != null && !earlier.equals(value)) {
             throw new IllegalArgumentException("The setting " + name + " has two values, "
@@ -96,18 +97,6 @@ public final class ServiceUrl {
     /** After a mistyped separator, a name or a value can end with the next parameter, which may be a secret. */
     private static String printable(String text) {
         return text.replaceAll("\\p{Cntrl}", "?").replaceFirst("(?is)(password|secret)[=:].*", "$1…");
-    }
-
-    private static String decode(String text) {
-        if (text.indexOf('%') < 0) {
-            return text;
-        }
-        try {
-            return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
-        } catch (IllegalArgumentException quotesTheText) {
-            throw new IllegalArgumentException(
-                    "The URL has a % that is not a valid escape. Write a percent sign as %25.");
-        }
     }
 
     /** The text between the scheme's colon and the parameters, including any slashes. */

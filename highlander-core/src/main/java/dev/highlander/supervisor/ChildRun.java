@@ -21,8 +21,8 @@ import javax.annotation.concurrent.GuardedBy;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a child, from the beginning of its start to its end. Only Highlander itself needs this class, so the Javadoc hides it. It was
- * released as public, so it stays compatible like the rest of this package.
+ * One run of a child, from the beginning of its start to its end. Only Highlander itself needs this class, so the Javadoc hides it. It is
+ * in this package because it uses the private parts of a {@link ChildSpec}.
  *
  * <p>The child's own code runs on threads of the child, so that it can't block the caller. It runs on the caller's thread only if no new
  * thread is available.

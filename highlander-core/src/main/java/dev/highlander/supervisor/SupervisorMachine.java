@@ -3,6 +3,7 @@ package dev.highlander.supervisor;
 import static dev.highlander.time.Time.plus;
 
 import dev.highlander.internal.supervisor.OutageStop;
+import dev.highlander.internal.supervisor.RestartWindow;
 import dev.highlander.supervisor.ChildState.Phase;
 import dev.highlander.supervisor.ChildState.Traits;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package dev.highlander.cli.input;
 
-import dev.highlander.spi.SpellingSuggestion;
-import dev.highlander.spi.TextFile;
+import dev.highlander.internal.settings.SpellingSuggestion;
+import dev.highlander.internal.settings.TextFile;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.UncheckedIOException;

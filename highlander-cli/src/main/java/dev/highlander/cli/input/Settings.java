@@ -1,8 +1,8 @@
 package dev.highlander.cli.input;
 
+import dev.highlander.internal.settings.SpellingSuggestion;
 import dev.highlander.internal.settings.UnresolvedVariable;
 import dev.highlander.internal.settings.UnresolvedVariable.Kind;
-import dev.highlander.spi.SpellingSuggestion;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;

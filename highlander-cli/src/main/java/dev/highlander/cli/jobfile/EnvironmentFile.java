@@ -1,7 +1,7 @@
 package dev.highlander.cli.jobfile;
 
 import dev.highlander.cli.input.PrintableText;
-import dev.highlander.spi.TextFile;
+import dev.highlander.internal.settings.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package dev.highlander.cli.jobfile;
 
 import dev.highlander.cli.shell.RemoteClient;
+import dev.highlander.internal.settings.TextFile;
 import dev.highlander.lock.Key;
-import dev.highlander.spi.TextFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;

@@ -2,7 +2,7 @@ package dev.highlander.cli.jobfile;
 
 import dev.highlander.cli.input.OptionNames;
 import dev.highlander.cli.input.PrintableText;
-import dev.highlander.spi.SpellingSuggestion;
+import dev.highlander.internal.settings.SpellingSuggestion;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

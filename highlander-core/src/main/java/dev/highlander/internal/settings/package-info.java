@@ -1,4 +1,4 @@
-/** The rules about settings that the command and Spring Boot share. This package uses no other part of Highlander. */
+/** The rules about settings that the front ends and the lock services share. This package uses no other part of Highlander. */
 @NullMarked
 package dev.highlander.internal.settings;
 

@@ -2,10 +2,10 @@ package dev.highlander.internal.singleton;
 
 import dev.highlander.internal.singleton.SingletonMachine.Next;
 import dev.highlander.internal.singleton.SingletonMachine.Restarts;
+import dev.highlander.internal.supervisor.RestartWindow;
 import dev.highlander.supervisor.Backoff;
 import dev.highlander.supervisor.Exit;
 import dev.highlander.supervisor.Restart;
-import dev.highlander.supervisor.RestartWindow;
 import dev.highlander.time.DurationText;
 import java.time.Duration;
 import java.util.function.DoubleSupplier;

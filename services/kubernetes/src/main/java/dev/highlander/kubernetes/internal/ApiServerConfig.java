@@ -1,8 +1,8 @@
 package dev.highlander.kubernetes.internal;
 
 import dev.highlander.internal.crypto.Tls;
+import dev.highlander.internal.settings.TextFile;
 import dev.highlander.spi.ServiceUrl;
-import dev.highlander.spi.TextFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.URI;

@@ -1,12 +1,11 @@
 package dev.highlander.redis.internal;
 
 import dev.highlander.internal.crypto.Tls;
+import dev.highlander.internal.settings.PercentEscapes;
 import dev.highlander.lock.LockSettings;
 import dev.highlander.spi.ServiceUrl;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.URLDecoder;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -148,13 +147,7 @@ final class RedisUrl {
     }
 
     private static Optional<String> decode(String text) {
-        try {
-            return Optional.of(URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8))
-                    .filter(decoded -> !decoded.isEmpty());
-        } catch (IllegalArgumentException quotesTheText) {
-            throw new IllegalArgumentException(
-                    "The URL has a % that is not a valid escape. Write a percent sign as %25.");
-        }
+        return Optional.of(PercentEscapes.decode(text, "The URL")).filter(decoded -> !decoded.isEmpty());
     }
 
     private static Optional<String> once(String what, Optional<String> one, Optional<String> other) {

@@ -1,6 +1,6 @@
 package dev.highlander.spring.internal;
 
-import dev.highlander.spi.SpellingSuggestion;
+import dev.highlander.internal.settings.SpellingSuggestion;
 import java.lang.System.Logger.Level;
 import java.util.Collections;
 import java.util.Comparator;

@@ -1,6 +1,6 @@
 package dev.highlander.jdbc.internal.connection;
 
-import dev.highlander.spi.WrappingDrivers;
+import dev.highlander.internal.settings.WrappingDrivers;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;

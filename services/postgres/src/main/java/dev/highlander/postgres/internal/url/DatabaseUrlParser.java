@@ -1,6 +1,6 @@
 package dev.highlander.postgres.internal.url;
 
-import dev.highlander.spi.WrappingDrivers;
+import dev.highlander.internal.settings.WrappingDrivers;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;

@@ -1,8 +1,6 @@
 package dev.highlander.postgres.internal.url;
 
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
+import dev.highlander.internal.settings.PercentEscapes;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -174,36 +172,14 @@ final class LibpqParser {
     }
 
     private static String decode(String part, String encoded) {
-        ByteBuffer bytes = ByteBuffer.allocate(encoded.length() * 4);
-        for (int i = 0; i < encoded.length(); ) {
-            if (encoded.charAt(i) == '%') {
-                bytes.put(hex(part, encoded, i));
-                i += 3;
-            } else {
-                int point = encoded.codePointAt(i);
-                bytes.put(Character.toString(point).getBytes(StandardCharsets.UTF_8));
-                i += Character.charCount(point);
-            }
+        String subject = "The " + part + " in the database URL";
+        String decoded = PercentEscapes.decode(encoded, subject);
+        if (decoded.contains("\0")) {
+            throw new IllegalArgumentException(subject + " has a NUL (%00). Remove it.");
         }
-        try {
-            return StandardCharsets.UTF_8.newDecoder().decode(bytes.flip()).toString();
-        } catch (CharacterCodingException e) {
-            throw new IllegalArgumentException(
-                    "The " + part + " in the database URL is not UTF-8 when percent-decoded. Encode it as UTF-8.", e);
+        if (decoded.contains("\uFFFD")) {
+            throw new IllegalArgumentException(subject + " is not UTF-8 when percent-decoded. Encode it as UTF-8.");
         }
-    }
-
-    private static byte hex(String part, String source, int at) {
-        int high = at + 2 < source.length() ? Character.digit(source.charAt(at + 1), 16) : -1;
-        int low = at + 2 < source.length() ? Character.digit(source.charAt(at + 2), 16) : -1;
-        if (high < 0 || low < 0) {
-            throw new IllegalArgumentException(
-                    "The " + part
-                            + " in the database URL has a % that is not followed by two hexadecimal digits. Write %25 for a %.");
-        }
-        if (high == 0 && low == 0) {
-            throw new IllegalArgumentException("The " + part + " in the database URL has a NUL (%00). Remove it.");
-        }
-        return (byte) (high << 4 | low);
+        return decoded;
     }
 }

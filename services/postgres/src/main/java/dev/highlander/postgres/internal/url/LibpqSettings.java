@@ -1,6 +1,6 @@
 package dev.highlander.postgres.internal.url;
 
-import dev.highlander.spi.TextFile;
+import dev.highlander.internal.settings.TextFile;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package dev.highlander.spring.internal.locks;
 
-import dev.highlander.spi.WrappingDrivers;
+import dev.highlander.internal.settings.WrappingDrivers;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 

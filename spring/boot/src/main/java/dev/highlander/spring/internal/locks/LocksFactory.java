@@ -2,6 +2,7 @@ package dev.highlander.spring.internal.locks;
 
 import dev.highlander.internal.settings.PlaceCheck;
 import dev.highlander.internal.settings.ServiceSwitch;
+import dev.highlander.internal.settings.WrappingDrivers;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.LockSettings;
 import dev.highlander.lock.Locks;
@@ -10,7 +11,6 @@ import dev.highlander.spi.Listen;
 import dev.highlander.spi.LockServiceProvider;
 import dev.highlander.spi.LockServices;
 import dev.highlander.spi.Visitors;
-import dev.highlander.spi.WrappingDrivers;
 import dev.highlander.spring.ApplicationDatabase;
 import dev.highlander.spring.HighlanderProperties;
 import dev.highlander.spring.HighlanderProperties.LockService;

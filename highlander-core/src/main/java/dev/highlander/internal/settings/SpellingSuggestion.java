@@ -1,14 +1,10 @@
-package dev.highlander.spi;
+package dev.highlander.internal.settings;
 
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Optional;
 
-/**
- * Suggests the intended name for a misspelt one.
- *
- * @hidden
- */
+/** Suggests the intended name for a misspelt one. */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a type can be hidden
 public final class SpellingSuggestion {
     private SpellingSuggestion() {}

@@ -1,4 +1,4 @@
-package dev.highlander.supervisor;
+package dev.highlander.internal.supervisor;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -6,8 +6,6 @@ import java.util.Deque;
 /**
  * Counts the restarts within a time window, and says when there are too many. As in OTP, a restart exactly at the
  * window's edge counts. Not thread-safe.
- *
- * @hidden
  */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a type can be hidden
 public final class RestartWindow {

@@ -1,4 +1,4 @@
-package dev.highlander.spi;
+package dev.highlander.internal.settings;
 
 import static java.nio.charset.StandardCharsets.UTF_16BE;
 import static java.nio.charset.StandardCharsets.UTF_16LE;

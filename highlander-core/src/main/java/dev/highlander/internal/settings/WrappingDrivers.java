@@ -1,15 +1,10 @@
-package dev.highlander.spi;
+package dev.highlander.internal.settings;
 
-import dev.highlander.internal.settings.WrapperSchemes;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * JDBC drivers that put their name in front of another driver's URL, as in {@code jdbc:p6spy:mysql://host/database}.
- *
- * @hidden
- */
+/** JDBC drivers that put their name in front of another driver's URL, as in {@code jdbc:p6spy:mysql://host/database}. */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a type can be hidden
 public final class WrappingDrivers {
     private static final Pattern KNOWN = Pattern.compile("(?i)^jdbc:(?:(?:" + WrapperSchemes.ALL + "):(?=[a-z]))+");

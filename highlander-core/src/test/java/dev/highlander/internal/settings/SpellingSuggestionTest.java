@@ -1,4 +1,4 @@
-package dev.highlander.spi;
+package dev.highlander.internal.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

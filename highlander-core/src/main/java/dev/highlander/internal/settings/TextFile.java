@@ -1,4 +1,4 @@
-package dev.highlander.spi;
+package dev.highlander.internal.settings;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -12,11 +12,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.function.Function;
 
-/**
- * Reads a small file, such as a secret, that a user may have written in any editor.
- *
- * @hidden
- */
+/** Reads a small file, such as a secret, that a user may have written in any editor. */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know that a type can be hidden
 public final class TextFile {
     /** Some editors begin a file with this character. Its bytes also show whether the file is UTF-16. */
