@@ -5,11 +5,11 @@ import dev.highlander.Location;
 import dev.highlander.SingletonListener;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
-import dev.highlander.spring.internal.AddedProperties;
 import dev.highlander.spring.internal.DeclaredProperties;
 import dev.highlander.spring.internal.DurationBinding;
 import dev.highlander.spring.internal.PlaceholderCheck;
 import dev.highlander.spring.internal.PropertyNameCheck;
+import dev.highlander.spring.internal.UnusedValueBinding;
 import dev.highlander.spring.internal.actuator.LastTransitions;
 import dev.highlander.spring.internal.actuator.LocksWatch;
 import dev.highlander.spring.internal.connections.FenceSwitch;
@@ -125,7 +125,7 @@ public class HighlanderAutoConfiguration {
 
     /** Not a post-processor, because a test's dynamic properties may have no values that early. */
     @Bean(PlaceholderCheck.BEAN)
-    @RegisterReflectionForBinding({HighlanderProperties.class, AddedProperties.class})
+    @RegisterReflectionForBinding(HighlanderProperties.class)
     PlaceholderCheck highlanderPlaceholders(
             ConfigurableEnvironment environment, ConfigurableListableBeanFactory beans) {
         var configurers = beans.getBeansOfType(PropertySourcesPlaceholderConfigurer.class, false, false)
@@ -138,7 +138,7 @@ public class HighlanderAutoConfiguration {
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static ConfigurationPropertiesBindHandlerAdvisor highlanderDurations() {
-        return DurationBinding::new;
+        return parent -> new UnusedValueBinding(new DurationBinding(parent));
     }
 
     /** Eager even with lazy initialization, because no bean depends on it. */

@@ -4,15 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.lock.Locks;
 import dev.highlander.spring.Fakes;
+import dev.highlander.spring.HighlanderProperties;
 import dev.highlander.spring.Log;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.support.PropertySourcesPlaceholderConfigurer;
 
@@ -155,6 +159,33 @@ class PlaceholderCheckTest {
                         "highlander.jdbc.schema=${UNSET}",
                         "highlander.jdbc=jdbc:h2:")
                 .run(context -> assertThat(context).hasNotFailed());
+        onLockFiles(
+                        "highlander.redis=redis://cache",
+                        "highlander.jobs=/etc/jobs.yaml",
+                        "highlander.page.show-output=${UNSET}",
+                        "highlander.stop-on-outage=${UNSET}",
+                        "highlander.postgres.job-records=${UNSET}",
+                        "highlander.postgres.quiet-heartbeats=${UNSET}",
+                        "highlander.postgres.synchronous-heartbeats=${UNSET}")
+                .run(context -> assertThat(context).hasNotFailed());
+    }
+
+    @Test
+    void a_wrong_value_that_is_used_prevents_the_start() {
+        for (String name : List.of("candidate", "outlast", "stored-requests-only", "jobs.anew-each-term", "lease")) {
+            onLockFiles("highlander." + name + "=perhaps")
+                    .run(context -> assertThat(context).getFailure().hasStackTraceContaining("highlander." + name));
+        }
+    }
+
+    @Test
+    void the_properties_do_not_print_the_url() {
+        HighlanderProperties properties = new Binder(
+                        new MapConfigurationPropertySource(Map.of("highlander.url", "redis://app:hunter2@cache")))
+                .bindOrCreate("highlander", HighlanderProperties.class);
+
+        assertThat(properties.url()).contains("hunter2");
+        assertThat(properties.toString()).doesNotContain("hunter2");
     }
 
     @Test

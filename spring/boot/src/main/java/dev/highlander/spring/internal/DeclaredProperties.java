@@ -19,10 +19,8 @@ import org.springframework.core.ResolvableType;
 import org.springframework.core.env.Environment;
 
 /**
- * Lists the properties that {@link HighlanderProperties} and {@link AddedProperties} declare, and reads one at a time.
- *
- * <p>{@link AddedProperties} is never bound as a whole, because a value that this instance does not use must not fail its start. Examples
- * are {@code highlander.redis.servers=${SERVERS}} in a test on lock files, and the command's variable {@code HIGHLANDER_JDBC}.
+ * Lists the properties that {@link HighlanderProperties} declares, and reads one at a time. Unlike the record, it refuses a wrong value
+ * that {@link UnusedValueBinding} lets pass.
  */
 public final class DeclaredProperties {
     static final String PREFIX = "highlander.";
@@ -31,7 +29,6 @@ public final class DeclaredProperties {
 
     static {
         declare(PREFIX, HighlanderProperties.class);
-        declare(PREFIX, AddedProperties.class);
     }
 
     private final Binder binder;

@@ -8,12 +8,14 @@ import dev.highlander.spring.HighlanderProperties;
 import dev.highlander.spring.HighlanderProperties.LockService;
 import dev.highlander.spring.HighlanderProperties.Postgres;
 import dev.highlander.spring.internal.locks.LockChoice.Facts;
-import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 
 /** Which locks an application gets, by what is configured and what there is. */
 class LockChoiceTest {
@@ -97,7 +99,7 @@ class LockChoiceTest {
                 .asString()
                 .doesNotContain("secret");
         assertThat(new Postgres(
-                        "postgres://u:secret@h/d", "u", "secret", Map.of("password", "secret"), "a", false, null))
+                        "postgres://u:secret@h/d", "u", "secret", Map.of("password", "secret"), "a", false, null, null, false, false))
                 .asString()
                 .doesNotContain("secret");
         assertThat(cluster("secret")).asString().doesNotContain("secret");
@@ -114,20 +116,12 @@ class LockChoiceTest {
 
     private static LockChoice choose(
             @Nullable LockService locks, @Nullable String url, @Nullable String source, Facts facts) {
-        HighlanderProperties properties = new HighlanderProperties(
-                true,
-                locks,
-                "default",
-                null,
-                null,
-                null,
-                Duration.ofMinutes(1),
-                0,
-                new HighlanderProperties.Backoff(Duration.ofSeconds(1), Duration.ofMinutes(1)),
-                new Postgres(url, null, null, Map.of(), source, false, null),
-                cluster(null),
-                new HighlanderProperties.Local(null),
-                new HighlanderProperties.Health(Duration.ofSeconds(30)));
+        Map<String, String> given = new HashMap<>();
+        Optional.ofNullable(locks).ifPresent(kind -> given.put("highlander.locks", kind.name()));
+        Optional.ofNullable(url).ifPresent(text -> given.put("highlander.postgres.url", text));
+        Optional.ofNullable(source).ifPresent(text -> given.put("highlander.postgres.data-source", text));
+        HighlanderProperties properties = new Binder(new MapConfigurationPropertySource(given))
+                .bindOrCreate("highlander", HighlanderProperties.class);
         return LockChoice.of(properties, facts);
     }
 }

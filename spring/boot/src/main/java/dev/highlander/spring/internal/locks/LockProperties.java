@@ -37,12 +37,10 @@ final class LockProperties {
     private final @Nullable String application;
     private final DeclaredProperties declared;
 
-    /** {@code environment} has the properties that were added after the record {@code properties} was released. */
     LockProperties(HighlanderProperties properties, Environment environment) {
         this.properties = properties;
         this.declared = new DeclaredProperties(environment);
-        this.url =
-                declared.find("highlander.url", String.class).map(String::strip).orElse(null);
+        this.url = Optional.ofNullable(properties.url()).map(String::strip).orElse(null);
         this.schema = declared.text("highlander.jdbc.schema").orElse("");
         this.application = environment.getProperty("spring.application.name");
     }
