@@ -119,7 +119,7 @@ class ModulesArchitectureTest {
         assertThat(usersOf("jakarta.mail.")).containsOnly("Mailbox");
     }
 
-    /** The two exceptions are released, so they have to stay. */
+    /** The two exceptions let a program name a guard, which the text of a setting can't do. */
     @Test
     void no_new_public_signature_names_a_type_of_spi_or_internal() {
         assertThat(classes(ModulesArchitectureTest::isApi).flatMap(ModulesArchitectureTest::signaturesWithPlumbing))

@@ -99,7 +99,16 @@ class LockChoiceTest {
                 .asString()
                 .doesNotContain("secret");
         assertThat(new Postgres(
-                        "postgres://u:secret@h/d", "u", "secret", Map.of("password", "secret"), "a", false, null, null, false, false))
+                        "postgres://u:secret@h/d",
+                        "u",
+                        "secret",
+                        Map.of("password", "secret"),
+                        "a",
+                        false,
+                        null,
+                        null,
+                        false,
+                        false))
                 .asString()
                 .doesNotContain("secret");
         assertThat(cluster("secret")).asString().doesNotContain("secret");
