@@ -111,9 +111,8 @@ class BalanceOfAgentsTest {
         assertAtRest();
     }
 
-    /** Sends the text of a request, as an operator of 0.2.0 would. */
     private void request(StandstillMessage change) {
-        operator.send(StandstillMessage.write(change));
+        operator.send(RequestText.of(change));
         pass(20);
     }
 

@@ -300,11 +300,11 @@ class JobsTest {
         shared.store.storeJobRecords(false);
         Highlander a = node("a", hourly.catchUp(ofDays(1)));
         time.advance(ofSeconds(5));
-        a.locks().messages().orElseThrow().send("standstill key report 5000 passing anna");
+        a.locks().messages().orElseThrow().send(RequestText.of("standstill key report 5000 passing anna"));
         until(ofMinutes(130));
         assertThat(status(a).overdue()).isFalse();
 
-        a.locks().messages().orElseThrow().send("go key report 6000 anna");
+        a.locks().messages().orElseThrow().send(RequestText.of("go key report 6000 anna"));
         until(ofMinutes(140));
 
         assertThat(runs).isEmpty();
@@ -317,13 +317,13 @@ class JobsTest {
     void a_job_that_cannot_go_on_after_a_pause_is_late_from_the_resume() {
         Highlander a = node("a", hourly);
         time.advance(ofSeconds(5));
-        a.locks().messages().orElseThrow().send("standstill key report 5000 passing anna");
+        a.locks().messages().orElseThrow().send(RequestText.of("standstill key report 5000 passing anna"));
         until(ofMinutes(130));
         assertThat(status(a).unsuccessfulSince()).isEmpty();
 
         shared.store.storeJobRecords(false);
         Instant resumed = time.instant();
-        a.locks().messages().orElseThrow().send("go key report 6000 anna");
+        a.locks().messages().orElseThrow().send(RequestText.of("go key report 6000 anna"));
         until(ofMinutes(140));
 
         assertThat(status(a).unsuccessfulSince().orElseThrow()).isBetween(resumed, resumed.plusSeconds(5));

@@ -99,11 +99,11 @@ class MovingASingletonTest extends NodesOfOneMachine {
         Singleton a = relay("a");
         assertThat(a.awaitRunning(TIMEOUT)).isTrue();
         Messages messages = opened.get(0).messages().orElseThrow();
-        String pause = "standstill key relay 1 passing anna";
+        String pause = RequestText.of("standstill key relay 1 passing anna");
         BlockingQueue<String> heard = new LinkedBlockingQueue<>();
         Subscription unused = messages.listen(heard::add);
 
-        for (String text : List.of(pause, "go key relay 2 anna", pause, "who relay")) {
+        for (String text : List.of(pause, RequestText.of("go key relay 2 anna"), pause, "who relay")) {
             messages.send(text);
         }
 
@@ -136,13 +136,14 @@ class MovingASingletonTest extends NodesOfOneMachine {
         Messages messages = opened.get(0).messages().orElseThrow();
         CountDownLatch handled = new CountDownLatch(1);
         Subscription unused = messages.listen(text -> {
-            if (text.contains("obeys ")) {
+            if (text.contains("here 9 ")) {
                 handled.countDown();
             }
         });
 
-        // The node answers the last request once it has handled the others.
-        messages.send("standstill key relay 1 lasting anna;standstill node a 1 lasting anna;go node a 2 anna");
+        // The node answers the roll call once it has handled the requests.
+        messages.send(RequestText.of("standstill key relay 1 lasting anna;standstill node a 1 lasting anna"));
+        messages.send("roll 9 all");
 
         assertThat(handled.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         assertThat(relay.standstill()).isEmpty();

@@ -204,7 +204,7 @@ class NightsBackupTest {
     @Test
     void a_paused_job_reports_nothing_even_in_an_outage() {
         hold(job -> job);
-        locks.messages().orElseThrow().send("standstill key backup 5000 passing anna");
+        locks.messages().orElseThrow().send(RequestText.of("standstill key backup 5000 passing anna"));
         passUntil(locks.holds().get(0)::isReleased);
         locks.cutOff();
 

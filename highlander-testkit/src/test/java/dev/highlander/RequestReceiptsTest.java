@@ -137,7 +137,7 @@ class RequestReceiptsTest extends NodesOfOneMachine {
     void a_node_that_takes_only_stored_requests_keeps_its_key_and_says_why() throws Exception {
         Highlander a = node("a").storedRequestsOnly();
         Singleton relay = running(a);
-        opened.get(0).messages().orElseThrow().send("standstill key relay 1 passing mallory");
+        opened.get(0).messages().orElseThrow().send(RequestText.of("standstill key relay 1 passing mallory"));
 
         Receipt stepDown = a.request(Request.stepDown("relay"));
 

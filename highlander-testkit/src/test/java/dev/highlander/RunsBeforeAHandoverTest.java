@@ -86,12 +86,12 @@ class RunsBeforeAHandoverTest {
     }
 
     private void begin(Standstill.Kind kind, String name) {
-        send(StandstillMessage.write(
+        send(RequestText.of(
                 new StandstillMessage.Begin(new Standstill(kind, name, "anna", time.instant(), false))));
     }
 
     private void undrain() {
-        send(StandstillMessage.write(
+        send(RequestText.of(
                 new StandstillMessage.End(new Subject(Standstill.Kind.NODE, "a"), time.instant(), "anna")));
     }
 

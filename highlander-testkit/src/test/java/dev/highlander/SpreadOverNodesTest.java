@@ -177,7 +177,7 @@ class SpreadOverNodesTest {
     void a_drained_node_is_empty_within_a_grace_and_its_keys_spread() {
         FIVE.forEach(this::start);
 
-        locks.open("operator").messages().orElseThrow().send("standstill node a 1766 passing anna");
+        locks.open("operator").messages().orElseThrow().send(RequestText.of("standstill node a 1766 passing anna"));
         time.advance(Duration.ofSeconds(5));
 
         assertThat(load()).containsEntry("a", 0);

@@ -38,8 +38,8 @@ class UnstoredRequestsTest {
 
     @Test
     void a_node_learns_of_the_end_even_if_the_askers_clock_is_behind() {
-        send("standstill key relay 5000 passing anna");
-        sendToFirstOnly("go key relay 1000 bert");
+        send(RequestText.of("standstill key relay 5000 passing anna"));
+        sendToFirstOnly(RequestText.of("go key relay 1000 bert"));
         assertThat(second.standstill()).isPresent();
 
         time.advance(CONVERGENCE);
@@ -50,7 +50,7 @@ class UnstoredRequestsTest {
 
     @Test
     void a_node_learns_of_a_pause_that_it_has_missed_or_that_is_older_than_itself() {
-        sendToFirstOnly("standstill key relay 5000 passing anna");
+        sendToFirstOnly(RequestText.of("standstill key relay 5000 passing anna"));
         Singleton later = relay("c");
 
         time.advance(CONVERGENCE);
@@ -61,7 +61,7 @@ class UnstoredRequestsTest {
 
     @Test
     void a_drain_ends_with_the_drained_process() {
-        send("standstill node b 5000 passing anna");
+        send(RequestText.of("standstill node b 5000 passing anna"));
         assertThat(second.standstill()).isPresent();
 
         service.kill("b");

@@ -26,7 +26,7 @@ public sealed interface MoveMessage {
      *
      * @param hindrance a sentence that says why the node would not take the key now; or empty
      * @param refuses whether the node ignores {@link Leave}
-     * @param follows see {@link LocalSingleton#followedKey}. Nodes of 0.3.0 ignore it
+     * @param follows see {@link LocalSingleton#followedKey}
      */
     record Contends(String id, Key key, Share share, String node, String hindrance, boolean refuses, boolean follows)
             implements MoveMessage {
@@ -34,7 +34,7 @@ public sealed interface MoveMessage {
             MessageCodec.check(hindrance);
         }
 
-        /** The answer of a node that has nothing to add. Nodes of 0.2.0 know no other. */
+        /** The answer of a node that has nothing to add. */
         public Contends(String id, Key key, Share share, String node) {
             this(id, key, share, node, "", false, false);
         }
@@ -55,7 +55,7 @@ public sealed interface MoveMessage {
      * Asks the contender {@code id} to leave the key to others.
      *
      * @param asker for the contender's log
-     * @param target the node that should get the key; empty in a step-down, and from an asker of 0.4.0
+     * @param target the node that should get the key; empty in a step-down
      */
     record Leave(String id, Key key, long nanos, String asker, String target) implements MoveMessage {
         static final long MAX_NANOS = TimeUnit.DAYS.toNanos(1);

@@ -37,11 +37,10 @@ class RunRequestMessageTest {
                 new Echo("9"),
                 new Find("7", Optional.of(KEY)),
                 new Find("7", Optional.empty()),
-                new Offer("7", new Ticket("8", -5), "web:1", KEY, JOB, false, Kept.NOT_YET, false, Optional.empty()),
-                new Offer("7", new Ticket("8", 5), "web:1", KEY, JOB, true, Kept.STORED, false, Optional.empty()),
+                new Offer("7", new Ticket("8", -5), "web:1", KEY, JOB, false, Kept.NOT_YET, Optional.empty()),
                 new Start("7", new Ticket("8", 5), KEY, JOB, Proof.RECORD, "anna on ops-1"),
-                new Offer("7", new Ticket("8", 5), "web:1", KEY, JOB, true, Kept.STORED, true, Optional.empty()),
-                new Offer("7", new Ticket("8", 5), "web:1", KEY, JOB, true, Kept.STORED, true, Optional.of(STOP.run())),
+                new Offer("7", new Ticket("8", 5), "web:1", KEY, JOB, true, Kept.STORED, Optional.empty()),
+                new Offer("7", new Ticket("8", 5), "web:1", KEY, JOB, true, Kept.STORED, Optional.of(STOP.run())),
                 STOP,
                 new Answer("7", KEY, JOB, Decision.STOPS, "x"),
                 new Answer("7", KEY, JOB, Decision.ENDED, "x"),
@@ -61,7 +60,7 @@ class RunRequestMessageTest {
     void broken_messages_and_control_characters_are_left_out() {
         assertThat(RunRequestMessage.parse("job-start 7 8 5 billing;job-start 7 8 x billing a none anna"
                         + ";job-start 7 8 5 billing a none an%0Ana;job-start 7 8 5 billing  none anna"
-                        + ";job-answer 7 billing  begins ;job-offer 7 8 5 w%1Beb billing a here told"))
+                        + ";job-answer 7 billing  begins ;job-offer 7 8 5 w%1Beb billing a here told idle"))
                 .isEmpty();
     }
 }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.highlander.Standstill.Kind;
 import dev.highlander.internal.request.RollCall.Answers;
 import dev.highlander.internal.request.StandstillMessage.Here;
-import dev.highlander.internal.request.StandstillMessage.Obeys;
 import dev.highlander.internal.request.StandstillMessage.Roll;
 import dev.highlander.internal.request.StandstillMessage.Stand;
 import dev.highlander.internal.request.StandstillMessage.Subject;
@@ -82,7 +81,7 @@ class RollCallTest {
     @Test
     void it_waits_while_a_node_stops_its_child_but_for_a_minute_at_most() {
         Answers stopped =
-                call(List.of("a"), List.of(), at -> List.of(new Obeys("id", WEB.id(), at < 20 * SECOND, "a")));
+                call(List.of("a"), List.of(), at -> List.of(here("a", at < 20 * SECOND ? Stand.BUSY : Stand.STILL)));
         assertThat(stopped.nodes()).extracting(Here::stand).containsExactly(Stand.STILL);
 
         long began = now;

@@ -1,7 +1,6 @@
 package dev.highlander.internal.request;
 
 import static dev.highlander.internal.request.SimulatedNodes.ANSWER_NANOS;
-import static dev.highlander.internal.request.SimulatedNodes.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.Standstill;
@@ -23,11 +22,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** One request. It takes the steps of {@link Requester} with a real roll call and a real store, or the steps of 0.2.0. */
+/** One request. It takes the steps of {@link Requester} with a real roll call and a real store, or edits the note by hand. */
 final class SimulatedAsker {
     final Change change;
     final boolean stores;
-    final boolean isOld;
+    final boolean editsByHand;
     /** The requests that this asker could know of, and that it must therefore overrule. */
     final Set<Change> follows = new HashSet<>();
     /** The roll call that goes with the text of the request. */
@@ -46,11 +45,11 @@ final class SimulatedAsker {
             Subject subject,
             boolean begins,
             boolean stores,
-            boolean isOld) {
+            boolean editsByHand) {
         this.world = world;
         this.knowledge = knowledge;
         this.stores = stores;
-        this.isOld = isOld;
+        this.editsByHand = editsByHand;
         this.lastCall = world.newId();
         String name = lastCall.substring(0, 8);
         Instant wallClock = Instant.ofEpochSecond(1_766_000_000L + world.random.nextInt(-20_000, 20_000));
@@ -61,8 +60,8 @@ final class SimulatedAsker {
 
     /** Asks who is there. The write of {@code rival} comes between this asker's read and its write. */
     void ask(Runnable rival) {
-        if (isOld) {
-            askAsBefore();
+        if (editsByHand) {
+            editNote();
             return;
         }
         call(world.newId(), List.of(), answers -> {
@@ -102,16 +101,10 @@ final class SimulatedAsker {
         }
     }
 
-    private void askAsBefore() {
-        String text = StandstillMessage.write(change);
-        if (stores) {
-            world.notes.keep(change.subject().id(), change instanceof Begin ? text : "");
-            world.versions.remove(change.subject().id());
-            world.writes.add(change);
-        }
-        for (int second = world.random.nextInt(6); second >= 0 && !diesAfterItsWrite; second--) {
-            later(world.now + second * SECOND, () -> world.send(text));
-        }
+    private void editNote() {
+        world.notes.keep(change.subject().id(), change instanceof Begin ? StandstillMessage.write(change) : "");
+        world.versions.remove(change.subject().id());
+        world.writes.add(change);
     }
 
     private void later(long time, Runnable work) {

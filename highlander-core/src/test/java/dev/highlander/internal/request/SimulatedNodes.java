@@ -4,8 +4,6 @@ import dev.highlander.Standstill;
 import dev.highlander.internal.request.StandstillMachine.Action;
 import dev.highlander.internal.request.StandstillMessage.Change;
 import dev.highlander.internal.request.StandstillMessage.Here;
-import dev.highlander.internal.request.StandstillMessage.ListStandstills;
-import dev.highlander.internal.request.StandstillMessage.Present;
 import dev.highlander.internal.request.StandstillMessage.Roll;
 import dev.highlander.internal.request.StandstillMessage.Stand;
 import dev.highlander.internal.shared.NotesInMemory;
@@ -51,7 +49,7 @@ final class SimulatedNodes {
     final Random random;
     final NotesInMemory notes;
     final List<Node> nodes = new ArrayList<>();
-    /** The askers, and nodes of 0.2.0. */
+    /** The askers. */
     final List<Consumer<String>> others = new ArrayList<>();
     /** Each request that the store has taken, in order. */
     final List<Change> writes = new ArrayList<>();
@@ -275,11 +273,6 @@ final class SimulatedNodes {
                         "");
                 watcher.beforeAnswer(this, roll, here);
                 say(StandstillMessage.write(here));
-            } else if (((Action.Answer) action).question() instanceof ListStandstills) {
-                StandstillMessage.write(machine.standstills().all().stream()
-                                .map(Present::new)
-                                .toList())
-                        .forEach(this::say);
             }
         }
 

@@ -8,8 +8,7 @@ import dev.highlander.internal.request.StandstillMachine.Action;
 import dev.highlander.internal.request.StandstillMessage.Begin;
 import dev.highlander.internal.request.StandstillMessage.Change;
 import dev.highlander.internal.request.StandstillMessage.End;
-import dev.highlander.internal.request.StandstillMessage.Present;
-import dev.highlander.internal.request.StandstillMessage.Subject;
+import dev.highlander.internal.request.StandstillMessage.ListStandstills;
 import dev.highlander.internal.shared.Gossip;
 import dev.highlander.internal.shared.GossipMessage;
 import dev.highlander.internal.shared.SharedRecord;
@@ -76,10 +75,6 @@ class StandstillMachineTest {
         hear(GossipMessage.write(new GossipMessage.Copy(record)));
     }
 
-    private void hearOldNode(Begin obeyed) {
-        hear(StandstillMessage.write(new Present(obeyed.what())));
-    }
-
     private Collection<Standstill> obeyed() {
         return machine.standstills().all();
     }
@@ -105,11 +100,11 @@ class StandstillMachineTest {
 
     @Test
     void a_late_text_does_not_revive_a_deleted_note() {
-        connect(SharedRecord.of(PAUSE.subject().id(), StandstillMessage.write(STORED_PAUSE)));
+        connect(record(STORED_PAUSE, 1));
         assertThat(obeyed()).containsExactly(STORED_PAUSE.what());
         nextRead();
         isLocked = true;
-        hear(StandstillMessage.write(STORED_PAUSE));
+        hear(record(STORED_PAUSE, 1).text());
 
         assertThat(obeyed()).isEmpty();
     }
@@ -232,38 +227,38 @@ class StandstillMachineTest {
         }
         assertThat(obeyed()).containsExactly(drain.what());
 
-        hear(StandstillMessage.write(new End(new Subject(Kind.NODE, "web-1"), Instant.EPOCH, "ben")));
+        hear(record(new End(drain.subject(), Instant.EPOCH, "ben"), machine.highestVersion() + 1).text());
         assertThat(obeyed()).isEmpty();
     }
 
     @Test
-    void a_pause_that_only_an_old_node_remembers_is_learnt_at_the_start() {
+    void a_note_without_a_stamp_stays_in_force_until_a_stored_request_replaces_it() {
+        SharedRecord note = SharedRecord.of(PAUSE.subject().id(), StandstillMessage.write(STORED_PAUSE));
+        connect(note);
+        hearCopy(record(RESUME, 1));
+        nextRead(note);
+        assertThat(obeyed()).containsExactly(STORED_PAUSE.what());
+
+        nextRead(record(RESUME, 2));
+        assertThat(obeyed()).isEmpty();
+    }
+
+    @Test
+    void a_text_without_a_stamp_changes_nothing() {
+        connect();
+        hear(StandstillMessage.write(PAUSE));
+
+        assertThat(obeyed()).isEmpty();
+    }
+
+    @Test
+    void a_question_is_answered_unless_it_follows_a_digest() {
+        StandstillMachine node = new StandstillMachine("8", List.of("web-2"), false, ANSWER_NANOS);
         hasTable = false;
         connect();
-        assertThat(said).singleElement().asString().endsWith(";standstills");
-        hearOldNode(PAUSE);
+        String digest = said.get(0);
 
-        assertThat(obeyed()).containsExactly(PAUSE.what());
-    }
-
-    @Test
-    void an_old_node_that_has_missed_an_end_is_told_again() {
-        connect(record(STORED_PAUSE, 1));
-        nextRead(record(RESUME, 2));
-        hearOldNode(STORED_PAUSE);
-
-        assertThat(said).containsExactly(record(RESUME, 2).text());
-        assertThat(obeyed()).isEmpty();
-    }
-
-    @Test
-    void an_old_node_is_not_told_to_end_a_pause_that_is_still_stored() {
-        connect(record(STORED_PAUSE, 1));
-        hear(record(STORED_PAUSE, 1).text());
-        hearCopy(record(RESUME, 2));
-        hearOldNode(STORED_PAUSE);
-
-        assertThat(said).isEmpty();
-        assertThat(obeyed()).containsExactly(STORED_PAUSE.what());
+        assertThat(node.hear(digest + ";standstills", now)).noneMatch(Action.Answer.class::isInstance);
+        assertThat(node.hear("standstills", now)).contains(new Action.Answer(new ListStandstills()));
     }
 }

@@ -8,7 +8,6 @@ import dev.highlander.internal.request.StandstillMessage.Begin;
 import dev.highlander.internal.request.StandstillMessage.End;
 import dev.highlander.internal.request.StandstillMessage.Here;
 import dev.highlander.internal.request.StandstillMessage.ListStandstills;
-import dev.highlander.internal.request.StandstillMessage.Obeys;
 import dev.highlander.internal.request.StandstillMessage.Present;
 import dev.highlander.internal.request.StandstillMessage.Roll;
 import dev.highlander.internal.request.StandstillMessage.Stand;
@@ -31,8 +30,6 @@ class StandstillMessageTest {
     private static Map<String, StandstillMessage> meanings() {
         Map<String, StandstillMessage> all = new TreeMap<>();
         all.put("go key mail+relay 1766 anna", new End(new Subject(Kind.KEY, "mail relay"), AT, "anna"));
-        all.put("obeys 7 8 busy b", new Obeys("7", "8", true, "b"));
-        all.put("obeys 7 8 idle b", new Obeys("7", "8", false, "b"));
         all.put(
                 "standstill node web-1 1766 lasting anna",
                 new Begin(new Standstill(Kind.NODE, "web-1", "anna", AT, true)));

@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /** Plausible mistakes in the machine, in its records and in the store, one rule dropped in each. */
 enum StandstillMutants implements StandstillSim.Parts {
@@ -24,17 +23,13 @@ enum StandstillMutants implements StandstillSim.Parts {
     TAKES_A_FAILED_READ_FOR_EMPTY(Mode.STORE),
     STARTS_WITHOUT_ASKING(Mode.NO_STORE),
     TAKES_A_MISSING_TABLE_FOR_A_STORE(Mode.NO_TABLE),
-    LEARNS_NOTHING_FROM_OLD_NODES(Mode.OLD_NODE),
-    REPEATS_NO_END(Mode.OLD_NODE),
     LETS_A_TEXT_END_A_STORED_STANDSTILL(Mode.STORE_UNUSED_BY_SOME),
     OBEYS_ONLY_THE_STORE(Mode.STORE_UNUSED_BY_SOME),
     KEEPS_WHAT_THE_STORE_HAS_REPLACED(Mode.STORE_UNUSED_BY_SOME),
     TAKES_A_DRAIN_FROM_OTHER_NODES(Mode.NO_STORE),
     BELIEVES_NO_CLAIM(Mode.STORE),
-    BELIEVES_A_CLAIM_DESPITE_A_READ(Mode.STORE_AND_OLD_ASKERS),
-    REFUTES_NO_CLAIM(Mode.STORE_AND_OLD_ASKERS),
-    TAKES_AN_OLD_TEXT_FOR_THE_EARLIEST(Mode.OLD_ASKERS_IN_TURN),
-    COUNTS_EACH_REPETITION(Mode.OLD_ASKERS_IN_TURN),
+    BELIEVES_A_CLAIM_DESPITE_A_READ(Mode.STORE_EDITED_BY_HAND),
+    REFUTES_NO_CLAIM(Mode.STORE_EDITED_BY_HAND),
     WRITES_WITHOUT_COMPARING(Mode.STORE);
 
     private final Mode mode;
@@ -131,9 +126,7 @@ enum StandstillMutants implements StandstillSim.Parts {
         @Override
         void hear(Change change, Stamp stamp, boolean hasRead, long now) {
             boolean claims = change instanceof Begin begin && begin.what().lasting();
-            if (mistake == TAKES_AN_OLD_TEXT_FOR_THE_EARLIEST && stamp.equals(Stamp.NONE)) {
-                super.hear(change, new Stamp(0, 0, "old"), hasRead, now);
-            } else if (!(mistake == OBEYS_ONLY_THE_STORE && hasRead) && !(mistake == BELIEVES_NO_CLAIM && claims)) {
+            if (!(mistake == OBEYS_ONLY_THE_STORE && hasRead) && !(mistake == BELIEVES_NO_CLAIM && claims)) {
                 super.hear(change, stamp, hasRead && !(mistake == BELIEVES_A_CLAIM_DESPITE_A_READ && claims), now);
             }
         }
@@ -147,18 +140,6 @@ enum StandstillMutants implements StandstillSim.Parts {
         }
 
         @Override
-        void learn(Standstill what, long now) {
-            if (mistake != LEARNS_NOTHING_FROM_OLD_NODES) {
-                super.learn(what, now);
-            }
-        }
-
-        @Override
-        Optional<SharedRecord> endOf(Standstill what) {
-            return super.endOf(what).filter(end -> mistake != REPEATS_NO_END);
-        }
-
-        @Override
         void refute(List<SharedRecord> claims, long now) {
             if (mistake != REFUTES_NO_CLAIM) {
                 super.refute(claims, now);
@@ -168,11 +149,6 @@ enum StandstillMutants implements StandstillSim.Parts {
         @Override
         boolean isReplaced(SharedRecord record) {
             return mistake != KEEPS_WHAT_THE_STORE_HAS_REPLACED && super.isReplaced(record);
-        }
-
-        @Override
-        boolean isNew(Change change) {
-            return super.isNew(change) || mistake == COUNTS_EACH_REPETITION;
         }
 
         @Override

@@ -13,8 +13,6 @@ import dev.highlander.internal.request.StandstillMessage.Begin;
 import dev.highlander.internal.request.StandstillMessage.Change;
 import dev.highlander.internal.request.StandstillMessage.End;
 import dev.highlander.internal.request.StandstillMessage.Here;
-import dev.highlander.internal.request.StandstillMessage.ListStandstills;
-import dev.highlander.internal.request.StandstillMessage.Present;
 import dev.highlander.internal.request.StandstillMessage.Roll;
 import dev.highlander.internal.request.StandstillMessage.Subject;
 import dev.highlander.internal.shared.Gossip;
@@ -49,18 +47,14 @@ final class StandstillSim implements SimulatedNodes.Watcher {
     private static final Standstill PAUSE = new Standstill(Kind.KEY, "report", "anna", Instant.EPOCH, false);
     private static final String PAUSE_ID = Subject.of(PAUSE).id();
 
-    /** The lock service and the askers. Old ones are of 0.2.0. */
+    /** The lock service and the askers. */
     enum Mode {
         STORE(Store.THERE),
         STORE_UNUSED_BY_SOME(Store.THERE),
-        STORE_AND_OLD_ASKERS(Store.THERE),
+        /** Some notes are written by hand without a stamp, or deleted. No text tells of that. */
+        STORE_EDITED_BY_HAND(Store.THERE),
         NO_STORE(Store.NONE),
         NO_TABLE(Store.TABLE_MISSING),
-        OLD_ASKERS(Store.NONE),
-        /** Without faults, because texts without stamps have only the order in which they arrive. */
-        OLD_ASKERS_IN_TURN(Store.NONE),
-        /** A node of 0.2.0 remembers a pause, and later misses its end. */
-        OLD_NODE(Store.NONE),
         /** A text has the highest version that there is. */
         FORGED_VERSION(Store.NONE),
         /** A hundred nodes connect at once. */
@@ -110,7 +104,6 @@ final class StandstillSim implements SimulatedNodes.Watcher {
     /** Returns the time from the last fault until the last change on a node. */
     long run() {
         switch (mode) {
-            case OLD_NODE -> besideAnOldNode();
             case FORGED_VERSION -> afterAForgedText();
             case CROWD -> inACrowd();
             default -> {
@@ -123,18 +116,12 @@ final class StandstillSim implements SimulatedNodes.Watcher {
     private long underFaults() {
         startNodes(random.nextInt(2, 6));
         world.calmAt = CALM_AT;
-        if (mode == Mode.OLD_ASKERS_IN_TURN) {
-            for (int turn = 0; turn < 6; turn++) {
-                world.at(2 * SECOND + turn * MILLI * 1300, this::request);
-            }
-        } else {
-            world.loss = random.nextInt(4) * 0.15;
-            for (int i = random.nextInt(9); i > 0; i--) {
-                world.at(random.nextLong(CALM_AT), this::request);
-            }
-            for (int i = random.nextInt(9); i > 0; i--) {
-                world.at(random.nextLong(CALM_AT), this::fault);
-            }
+        world.loss = random.nextInt(4) * 0.15;
+        for (int i = random.nextInt(9); i > 0; i--) {
+            world.at(random.nextLong(CALM_AT), this::request);
+        }
+        for (int i = random.nextInt(9); i > 0; i--) {
+            world.at(random.nextLong(CALM_AT), this::fault);
         }
         world.runUntil(CALM_AT + BOUND);
         SUBJECTS.forEach(this::judge);
@@ -160,15 +147,13 @@ final class StandstillSim implements SimulatedNodes.Watcher {
     private void request() {
         Subject subject = SUBJECTS.get(Math.max(0, random.nextInt(-1, SUBJECTS.size())));
         SimulatedAsker asker = asker(subject);
-        if (mode == Mode.OLD_ASKERS_IN_TURN) {
-            asker.follows.addAll(world.nodes.get(0).heard);
-        } else if (random.nextInt(3) == 0) {
+        if (random.nextInt(3) == 0) {
             asker.diesAt = world.faultEnd(2 * ANSWER_NANOS);
             asker.diesAfterItsWrite = random.nextBoolean();
         }
         asker.ask(() -> {
             SimulatedAsker rival = asker(subject);
-            if (!rival.isOld && rival.stores && random.nextInt(3) == 0) {
+            if (!rival.editsByHand && rival.stores && random.nextInt(3) == 0) {
                 rival.tell(0);
             }
         });
@@ -176,9 +161,8 @@ final class StandstillSim implements SimulatedNodes.Watcher {
 
     private SimulatedAsker asker(Subject subject) {
         boolean stores = mode.store == Store.THERE && (mode != Mode.STORE_UNUSED_BY_SOME || random.nextBoolean());
-        boolean isOld = mode == Mode.OLD_ASKERS_IN_TURN
-                || ((mode == Mode.OLD_ASKERS || mode == Mode.STORE_AND_OLD_ASKERS) && random.nextBoolean());
-        SimulatedAsker asker = new SimulatedAsker(world, knowledge, subject, random.nextBoolean(), stores, isOld);
+        boolean editsByHand = mode == Mode.STORE_EDITED_BY_HAND && random.nextBoolean();
+        SimulatedAsker asker = new SimulatedAsker(world, knowledge, subject, random.nextBoolean(), stores, editsByHand);
         asker.diesAt = CALM_AT;
         askers.add(asker);
         return asker;
@@ -219,7 +203,7 @@ final class StandstillSim implements SimulatedNodes.Watcher {
         for (Change each : world.writes.subList(0, node.readWrites)) {
             Change earlier = read.put(each.subject(), each);
             check(
-                    mode == Mode.STORE_AND_OLD_ASKERS || earlier == null || !isObeyed(earlier, node),
+                    mode == Mode.STORE_EDITED_BY_HAND || earlier == null || !isObeyed(earlier, node),
                     "nothing revives a stored request whose end the node has read");
         }
         for (Change each : read.values()) {
@@ -242,7 +226,7 @@ final class StandstillSim implements SimulatedNodes.Watcher {
         check(
                 !answer.trouble().isEmpty() || node.readWrites >= node.writesAt.getOrDefault(roll.call(), 0),
                 "a node reads before it answers");
-        if (mode == Mode.STORE_AND_OLD_ASKERS && answer.trouble().isEmpty()) {
+        if (mode == Mode.STORE_EDITED_BY_HAND && answer.trouble().isEmpty()) {
             check(node.obeys.values().stream().allMatch(Standstill::lasting), "a node that can read believes no claim");
         }
         if (mode == Mode.STORE && !world.writes.isEmpty()) {
@@ -300,9 +284,8 @@ final class StandstillSim implements SimulatedNodes.Watcher {
         }
     }
 
-    /** A late text of 0.2.0 counts as new, so nothing overrules it for certain. */
-    private boolean overrules(SimulatedAsker later, SimulatedAsker earlier) {
-        return later.follows.contains(earlier.change) && !(earlier.isOld && mode == Mode.OLD_ASKERS);
+    private static boolean overrules(SimulatedAsker later, SimulatedAsker earlier) {
+        return later.follows.contains(earlier.change);
     }
 
     private boolean survives(SimulatedAsker asker) {
@@ -358,23 +341,6 @@ final class StandstillSim implements SimulatedNodes.Watcher {
         }
         world.runUntil(world.now + ANSWER_NANOS + 3 * LATENCY);
         check(starting.isEmpty(), "a starting node waits no longer than the answer time");
-    }
-
-    private void besideAnOldNode() {
-        Set<Standstill> ofOldNode = new HashSet<>(Set.of(PAUSE));
-        world.others.add(text -> StandstillMessage.parse(text).forEach(message -> {
-            if (message instanceof End) {
-                ofOldNode.clear();
-            } else if (message instanceof ListStandstills) {
-                ofOldNode.forEach(what -> world.send(StandstillMessage.write(new Present(what))));
-            }
-        }));
-        startInformed(random.nextInt(1, 4));
-        world.nodes.forEach(node -> node.receive(stamped(new End(Subject.of(PAUSE), Instant.EPOCH, "ben"), 1)));
-        world.start("web-1");
-        world.runUntil(world.now + BOUND);
-        check(ofOldNode.isEmpty(), "a node of 0.2.0 that has missed an end is told again");
-        check(world.nodes.stream().allMatch(node -> node.obeys.isEmpty()), "a node of 0.2.0 revives no pause");
     }
 
     private void afterAForgedText() {

@@ -34,8 +34,7 @@ class StandstillSimulationTest {
             entry(StandstillMutants.OBEYS_ONLY_THE_STORE, 3),
             entry(StandstillMutants.KEEPS_WHAT_THE_STORE_HAS_REPLACED, 28),
             entry(StandstillMutants.BELIEVES_A_CLAIM_DESPITE_A_READ, 25),
-            entry(StandstillMutants.REFUTES_NO_CLAIM, 14),
-            entry(StandstillMutants.COUNTS_EACH_REPETITION, 2));
+            entry(StandstillMutants.REFUTES_NO_CLAIM, 14));
 
     @TestFactory
     Stream<DynamicTest> all_nodes_obey_the_latest_request() {

@@ -70,7 +70,7 @@ class PromisedActuatorTest {
         highlander.schedule("report", Schedule.cron("* * * * *"), run -> {});
         List<Runnable> steps = List.of(
                 time::runUntilIdle,
-                () -> locks.messages().orElseThrow().send("standstill key relay 1766 passing anna"),
+                () -> locks.messages().orElseThrow().send("standstill key relay 1766 passing anna;stamp 0 1 a"),
                 () -> locks.storeJobRecords(false),
                 () -> locks.giveToOther(Key.of("report"), "other"),
                 () -> locks.condition(Condition.refused(new Condition.Problem("CODE", "What.", "Remedy."))));

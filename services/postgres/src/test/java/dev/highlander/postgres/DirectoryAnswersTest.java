@@ -30,8 +30,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.PGConnection;
 
 /** The status must not call a healthy node silent because it answers late, misses the question, or leaves meanwhile. */
@@ -119,9 +117,9 @@ final class DirectoryAnswersTest {
         assertThat(gaps).isEmpty();
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {Presence.MAX_KEYS_OF_OLD_NODES, Presence.MAX_KEYS})
-    void an_answer_that_ends_at_its_limit_leaves_a_gap(int limit) throws Exception {
+    @Test
+    void an_answer_that_ends_at_its_limit_leaves_a_gap() throws Exception {
+        int limit = Presence.MAX_KEYS;
         CompletableFuture<List<Entry>> status = holdAndRead();
         long nonce = awaitQuestions(1);
         Object[] answer = IntStream.range(0, limit)

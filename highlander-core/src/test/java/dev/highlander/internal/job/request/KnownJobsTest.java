@@ -116,12 +116,12 @@ class KnownJobsTest {
     @Test
     void a_record_that_a_node_has_and_the_reader_lacks_is_reported() {
         known.offered(
-                new Offer("7", new Ticket("8", 5), "a", KEY, "invoices", true, Kept.TOLD, true, Optional.empty()),
+                new Offer("7", new Ticket("8", 5), "a", KEY, "invoices", true, Kept.TOLD, Optional.empty()),
                 Optional.empty());
         assertThat(only().problem().orElseThrow()).contains("did not arrive");
 
         known.offered(
-                new Offer("7", new Ticket("8", 5), "b", KEY, "invoices", true, Kept.STORED, true, Optional.empty()),
+                new Offer("7", new Ticket("8", 5), "b", KEY, "invoices", true, Kept.STORED, Optional.empty()),
                 Optional.of("No right."));
         assertThat(only().problem().orElseThrow()).contains("b stores the record", "No right.");
     }
