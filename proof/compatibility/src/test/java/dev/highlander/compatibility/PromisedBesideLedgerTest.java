@@ -54,16 +54,17 @@ class PromisedBesideLedgerTest {
                     Hints hints = new Hints(application.getBean(Locks.class))) {
                 hints.keepNotes();
                 runs.add(KEY, 7, "node-\u00e4", BEGAN, Duration.ofMinutes(1), OptionalInt.of(0), true);
-                awaitTickRow(database);
+                awaitJobRecord(database);
             }
             Promises.in("postgres-tables.txt").areExactly(database.tables());
             ROWS.areExactly(rows(database));
 
             database.execute("delete from highlander_jobs"); // earlier versions have no such records
-            for (String table : List.of("highlander_runs", "highlander_ticks", "highlander_notes")) {
+            for (String table : List.of("highlander_runs", "highlander_notes")) {
                 database.execute("delete from " + table);
                 database.restore(ROWS, table);
             }
+            restoreTicks(database);
 
             assertThat(runs.lastSuccess(KEY, Duration.ofDays(36_500)).success())
                     .contains(new PostgresRuns.Run(KEY, 7, "node-\u00e4", BEGAN, ENDED, OptionalInt.of(0), true));
@@ -79,15 +80,21 @@ class PromisedBesideLedgerTest {
     private static List<String> rows(Database database) throws Exception {
         List<String> lines = new ArrayList<>();
         lines.addAll(database.rows("highlander_runs", Map.of("began", BEGAN.toString(), "ended", ENDED.toString())));
-        lines.addAll(database.rows("highlander_ticks", Map.of("tick", BEGAN.toString(), "token", "7")));
         database.rows("highlander_notes", Map.of()).forEach(row -> lines.add(Hints.withFixedTime(row)));
         return lines;
     }
 
-    private static void awaitTickRow(Database database) {
+    /** The row counts only with the token of the key's latest term. */
+    private static void restoreTicks(Database database) throws Exception {
+        database.restore(Promises.in("postgres-ticks.txt"), "highlander_ticks");
+        String ledger = database.query("select tablename from pg_tables where tablename like 'highlander_ledger%'").get(0);
+        database.execute("update highlander_ticks set token = (select max(token) from " + ledger + " where key = 'reports')");
+    }
+
+    private static void awaitJobRecord(Database database) {
         await().atMost(Duration.ofMinutes(2))
                 .ignoreExceptions() // until the table is there
-                .until(() -> !database.query("select 1 from highlander_ticks").isEmpty());
+                .until(() -> !database.query("select 1 from highlander_jobs where record like '%yearly%'").isEmpty());
     }
 
     private static AnnotationConfigApplicationContext start(Database database) {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.Key;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.OptionalInt;
 import java.util.UUID;
 import org.junit.jupiter.api.Tag;
@@ -18,7 +17,6 @@ final class DurabilityTest {
     private static final String ID = UUID.randomUUID().toString();
 
     @Test
-    @SuppressWarnings("deprecation") // tests a method that is deprecated for applications
     void each_write_waits_for_the_disk_whatever_the_role_says() throws Exception {
         try (OwnDatabase database = new OwnDatabase()) {
             database.openLedger();
@@ -27,7 +25,7 @@ final class DurabilityTest {
                     + " create function seen() returns trigger language plpgsql as $$ begin insert into commits values"
                     + " (concat_ws(' ', tg_table_name, lower(tg_op), current_setting('synchronous_commit')));"
                     + " return null; end $$");
-            for (String table : new String[] {"runs", "notes", "ticks", "jobs"}) {
+            for (String table : new String[] {"runs", "notes", "jobs"}) {
                 database.execute("create constraint trigger at_commit after insert or update or delete on highlander_"
                         + table + " initially deferred for each row execute function seen()");
             }
@@ -40,8 +38,6 @@ final class DurabilityTest {
             JobRecords records = database.nodes.open(database.builder("a")).jobRecords();
             records.replace(ID, "", "one");
             records.replace(ID, "one", "two");
-            records.enterFormerTicks(KEY, "daily", 1);
-            records.beginFormerTick(KEY, "daily", 1, Instant.now().plusSeconds(1));
 
             assertThat(database.ask("select what from commits"))
                     .containsExactly(
@@ -49,9 +45,7 @@ final class DurabilityTest {
                             "highlander_notes insert on",
                             "highlander_notes delete on",
                             "highlander_jobs insert on",
-                            "highlander_jobs update on",
-                            "highlander_ticks insert on",
-                            "highlander_ticks update on");
+                            "highlander_jobs update on");
         }
     }
 }

@@ -3,6 +3,7 @@ package dev.highlander.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.highlander.internal.shared.FormerTicks;
 import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.LocksUnavailableException;
@@ -19,14 +20,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** The table {@code highlander_ticks}, which new nodes share with nodes of 0.2.0. */
+/** The table {@code highlander_ticks}, which nodes only read. */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("thorough")
-@SuppressWarnings("deprecation") // tests methods that are deprecated for applications
 final class FormerTicksTest {
     private static final Key KEY = Key.of("report");
-    private static final String DAILY = "Reports.daily 0 30 2 * * *";
+    private static final String DAILY = "0 30 2 * * * Europe/Berlin";
 
     private final Instant earlier =
             Instant.now().truncatedTo(ChronoUnit.SECONDS).minusSeconds(600);
@@ -43,119 +45,68 @@ final class FormerTicksTest {
         database.close();
     }
 
-    @Test
-    void a_new_schedule_has_missed_nothing() {
-        assertThat(node().enterFormerTicks(KEY, DAILY, 5).orElseThrow()).isAfter(earlier);
+    @ParameterizedTest
+    @CsvSource({
+        "daily, daily() 0 30 2 * * *",
+        "daily, daily() 0 30 2 * * * ${zone}",
+        "daily-2, daily() 0 30 2 * * * Europe/Berlin",
+        "daily-run, daily() 0 30 2 * * *",
+        "org.example.Reports.daily, daily() 0 30 2 * * *"
+    })
+    void a_job_finds_the_row_of_its_method(String job, String schedule) throws SQLException {
+        store("public", schedule);
+
+        assertThat(node().begunUntil(KEY, job, DAILY, 4)).contains(earlier);
     }
 
     @Test
-    void a_tick_begins_once_and_the_row_has_the_tick_itself() throws SQLException {
-        oldNodeBegan("public", earlier);
-        JobRecords records = node();
+    void the_row_of_another_term_key_method_or_expression_proves_nothing() throws SQLException {
+        store("public");
+        FormerTicks ticks = node();
 
-        assertThat(records.enterFormerTicks(KEY, DAILY, 5)).contains(earlier);
-        assertThat(records.beginFormerTick(KEY, DAILY, 5, earlier)).isFalse();
-        assertThat(records.beginFormerTick(KEY, DAILY, 5, earlier.plusSeconds(1)))
-                .isTrue();
-        assertThat(records.beginFormerTick(KEY, DAILY, 5, earlier.plusSeconds(1)))
-                .isFalse();
-        assertThat(records.enterFormerTicks(KEY, DAILY, 6)).contains(earlier.plusSeconds(1));
+        assertThat(ticks.begunUntil(KEY, "daily", DAILY, 5)).isEmpty();
+        assertThat(ticks.begunUntil(Key.of("mail"), "daily", DAILY, 4)).isEmpty();
+        assertThat(ticks.begunUntil(KEY, "dail", DAILY, 4)).isEmpty();
+        assertThat(ticks.begunUntil(KEY, "daily", "0 30 3 * * * Europe/Berlin", 4)).isEmpty();
     }
 
     @Test
-    void an_earlier_term_can_neither_enter_nor_begin() throws SQLException {
-        oldNodeBegan("public", earlier);
-        JobRecords records = node();
-
-        assertThat(records.beginFormerTick(KEY, DAILY, 3, earlier.plusSeconds(1)))
-                .isFalse();
-        assertThatThrownBy(() -> records.enterFormerTicks(KEY, DAILY, 3)).hasMessageContaining("is over");
-    }
-
-    @Test
-    void a_tick_of_a_clock_that_was_far_ahead_stops_nothing() throws SQLException {
-        oldNodeBegan("public", earlier.plus(400, ChronoUnit.DAYS));
-
-        assertThat(node().beginFormerTick(KEY, DAILY, 5, earlier)).isTrue();
-    }
-
-    @Test
-    void the_table_on_the_search_path_comes_before_the_one_beside_the_ledger() throws SQLException {
-        create(database.role);
-
-        node().enterFormerTicks(KEY, DAILY, 5);
-
-        assertThat(database.ask("select token from " + database.role + ".highlander_ticks"))
-                .containsExactly("5");
-    }
-
-    @Test
-    void a_named_schema_comes_before_the_search_path() throws SQLException {
-        create(database.role);
-
-        database.nodes.open(database.builder("a").ledger("public")).jobRecords().enterFormerTicks(KEY, DAILY, 5);
-
-        assertThat(database.ask("select token from public.highlander_ticks")).containsExactly("5");
-    }
-
-    @Test
-    void the_table_in_the_schema_of_an_old_nodes_pool_is_found_by_its_rows() throws SQLException {
+    void a_table_off_the_search_path_is_found_unless_a_stranger_owns_it() throws SQLException {
         create("of_the_pool");
-        oldNodeBegan("of_the_pool", earlier);
+        store("of_the_pool");
+        FormerTicks ticks = node();
+        assertThat(ticks.begunUntil(KEY, "daily", DAILY, 4)).contains(earlier);
 
-        assertThat(node().enterFormerTicks(KEY, DAILY, 5)).contains(earlier);
-    }
-
-    @Test
-    void a_strangers_table_off_the_search_path_is_left_alone() throws SQLException {
-        create("elsewhere");
-        oldNodeBegan("elsewhere", earlier);
-        database.execute("create role other_%s; alter table elsewhere.highlander_ticks owner to other_%s"
+        database.execute("create role other_%s; alter table of_the_pool.highlander_ticks owner to other_%s"
                 .formatted(database.name, database.name));
-
-        assertThat(node().enterFormerTicks(KEY, DAILY, 5).orElseThrow()).isAfter(earlier);
+        assertThat(ticks.begunUntil(KEY, "daily", DAILY, 4)).isEmpty();
     }
 
     @Test
-    void a_table_that_no_old_node_has_used_may_be_missing_or_forbidden() throws SQLException {
+    void the_right_to_select_is_enough_and_a_forbidden_or_missing_table_stops_no_job() throws SQLException {
+        store("public");
+        database.execute("revoke insert, update, delete on highlander_ticks from " + database.role);
+        FormerTicks ticks = node();
+        assertThat(ticks.begunUntil(KEY, "daily", DAILY, 4)).contains(earlier);
+
         database.execute("revoke all on highlander_ticks from " + database.role);
-        JobRecords records = node();
-        assertThat(records.enterFormerTicks(KEY, DAILY, 5)).isEmpty();
+        assertThat(ticks.begunUntil(KEY, "daily", DAILY, 4)).isEmpty();
 
         database.execute("drop table highlander_ticks");
-        assertThat(records.beginFormerTick(KEY, DAILY, 5, earlier)).isTrue();
-
-        create("public");
-        oldNodeBegan("public", earlier);
-        assertThat(records.beginFormerTick(KEY, DAILY, 5, earlier)).isFalse();
+        assertThat(ticks.begunUntil(KEY, "daily", DAILY, 4)).isEmpty();
     }
 
     @Test
-    void hidden_ticks_are_not_taken_for_none() throws SQLException {
-        oldNodeBegan("public", earlier);
-        JobRecords records = node();
-        records.enterFormerTicks(KEY, DAILY, 5);
-
-        database.execute("alter table highlander_ticks enable row level security");
-        assertThatThrownBy(() -> records.beginFormerTick(KEY, DAILY, 5, Instant.now()))
-                .isInstanceOf(LocksUnavailableException.class)
-                .hasMessageContaining("disable row level security");
-
-        database.execute("alter table highlander_ticks disable row level security");
-        database.execute("revoke all on highlander_ticks from " + database.role);
-        assertThatThrownBy(() -> records.enterFormerTicks(KEY, DAILY, 6)).hasMessageContaining("grant select, insert");
-    }
-
-    @Test
-    void a_wait_for_a_locked_row_leaves_no_statement_on_the_server() throws SQLException {
-        oldNodeBegan("public", earlier);
-        JobRecords records = node();
+    void a_locked_table_is_not_taken_for_an_empty_one_and_leaves_no_statement_on_the_server() throws SQLException {
+        FormerTicks ticks = node();
         try (Connection other = database.connect();
                 Statement statement = other.createStatement()) {
             other.setAutoCommit(false);
-            statement.execute("select from highlander_ticks for update");
+            statement.execute("lock table highlander_ticks");
 
-            assertThatThrownBy(() -> records.enterFormerTicks(KEY, DAILY, 5)).hasMessageContaining("is locked by");
+            assertThatThrownBy(() -> ticks.begunUntil(KEY, "daily", DAILY, 4))
+                    .isInstanceOf(LocksUnavailableException.class)
+                    .hasMessageContaining("is locked by");
             assertThat(database.ask("select pid from pg_stat_activity where datname = current_database()"
                             + " and wait_event_type = 'Lock'"))
                     .isEmpty();
@@ -163,16 +114,17 @@ final class FormerTicksTest {
     }
 
     @Test
-    void a_node_without_a_ledger_has_no_former_ticks() {
+    void a_node_without_a_ledger_has_no_former_ticks() throws SQLException {
+        store("public");
         JobRecords records = database.nodes
                 .open(database.nodes.builder("a").url(database.url()).jobRecords())
                 .jobRecords();
 
-        assertThat(records.enterFormerTicks(KEY, DAILY, 5)).isEmpty();
+        assertThat(((FormerTicks) records).begunUntil(KEY, "daily", DAILY, 4)).isEmpty();
     }
 
-    private JobRecords node() {
-        return database.nodes.open(database.builder("a")).jobRecords();
+    private FormerTicks node() {
+        return (FormerTicks) database.nodes.open(database.builder("a")).jobRecords();
     }
 
     private void create(String schema) throws SQLException {
@@ -180,8 +132,12 @@ final class FormerTicksTest {
         database.execute(String.join(";", SideTables.TICKS.statements(schema, List.of(database.role))));
     }
 
-    private void oldNodeBegan(String schema, Instant tick) throws SQLException {
-        database.execute("insert into %s.highlander_ticks values ('%s', 'report', '%s', '%s', 4, 'old')"
-                .formatted(schema, database.nodes.namespace.name(), DAILY, tick));
+    private void store(String schema) throws SQLException {
+        store(schema, "daily() 0 30 2 * * *");
+    }
+
+    private void store(String schema, String schedule) throws SQLException {
+        database.execute("insert into %s.highlander_ticks values ('%s', 'report', '%s', '%s', 4, 'a')"
+                .formatted(schema, database.nodes.namespace.name(), schedule, earlier));
     }
 }

@@ -11,6 +11,7 @@ import dev.highlander.Singleton;
 import dev.highlander.WhenStuck;
 import dev.highlander.embedded.PgBouncer;
 import dev.highlander.internal.access.VisitorDirectory;
+import dev.highlander.internal.shared.FormerTicks;
 import dev.highlander.internal.shared.ReservationShelf;
 import dev.highlander.job.JobStatus;
 import dev.highlander.job.Schedule;
@@ -173,7 +174,9 @@ final class PoolRightsTest {
         assertThat(notes.keep(ID, "one").toCompletableFuture().join()).isTrue();
         assertThat(notes.replace(ID, "one", "two").toCompletableFuture().join()).isTrue();
         assertThat(notes.load().toCompletableFuture().join()).contains(Map.of(ID, "two"));
-        assertThat(node.jobRecords().enterFormerTicks(KEY, "daily", token)).isPresent();
+        database.execute("insert into highlander_ticks values ('%s', '%s', 'daily() @daily', now(), %d, 'a')"
+                .formatted(database.nodes.namespace.name(), KEY, token));
+        assertThat(((FormerTicks) node.jobRecords()).begunUntil(KEY, "daily", "@daily UTC", token)).isPresent();
         assertThat(shelf(node.jobRecords()).replace(ID, "", "one")).isTrue();
         assertThat(shelf(node.jobRecords()).read(List.of(ID))).containsKey(ID);
         assertThat(((TermHistory) node.keyDirectory().orElseThrow()).terms(1).orElseThrow())

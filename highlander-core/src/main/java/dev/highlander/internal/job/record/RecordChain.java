@@ -113,10 +113,6 @@ public final class RecordChain {
         return store.read(List.of(id)).getOrDefault(id, "");
     }
 
-    public boolean isRenamed() {
-        return links.size() > 1;
-    }
-
     /** The id of the leading record. */
     public String id() {
         return links.get(0).id;

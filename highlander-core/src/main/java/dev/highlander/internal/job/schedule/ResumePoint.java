@@ -39,7 +39,7 @@ public class ResumePoint {
      * The knowledge of a term about earlier ones.
      *
      * @param stored whether the record comes from a store, and not from other nodes
-     * @param former the time up to which ticks have begun, by the table that is shared with nodes of 0.2.0
+     * @param former the time up to which ticks have begun, if the previous term has stored only that and the job has no stored record
      * @param restored whether the store has loaded the record from a dump, so that later writes may be lost
      */
     public record Found(boolean stored, Optional<JobRecord> record, OptionalLong former, boolean restored) {}
@@ -110,8 +110,7 @@ public class ResumePoint {
         }
         record = byThisClock(record, now, actions);
         if (former != NEVER) {
-            String why = found.record().isEmpty() ? NO_RECORD : "a node of 0.2.0 had the key";
-            record = term.pass(record, former, Outcome.UNKNOWN, why, actions);
+            record = term.pass(record, former, Outcome.UNKNOWN, NO_RECORD, actions);
         }
         long earlier = term.since() - 1;
         if (!complete && former == NEVER) {

@@ -79,7 +79,7 @@ final class JobJudge {
         }
     }
 
-    void beginsOnAnOldNode(Job job, long tick) {
+    void beginsWithoutRecord(Job job, long tick) {
         begins(job, new Try(tick, 1, false));
     }
 

@@ -168,14 +168,6 @@ class JobMachineTest {
     }
 
     @Test
-    void a_tick_that_the_former_table_refuses_does_not_begin() {
-        OneJob job = new OneJob(EACH_MINUTE);
-        job.isStoreSlow = true;
-        job.until(60).answer(false).until(120);
-        assertThat(job.history()).containsExactly("60 UNKNOWN", "120 RUNNING");
-    }
-
-    @Test
     void a_run_whose_end_is_stored_late_is_not_logged_as_lost() {
         OneJob job = new OneJob(EACH_MINUTE).until(60);
         job.isStoreSlow = true;

@@ -17,7 +17,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /** Plausible mistakes in the machine, in its parts and in the store, one rule dropped in each. */
 enum JobMutants implements JobSim.Parts {
@@ -36,11 +35,10 @@ enum JobMutants implements JobSim.Parts {
     STOPS_WHATEVER_RUNS(Mode.STOPPED_RUNS, "stops another run"),
     IGNORES_THE_GROUP(Mode.STORE, "overlaps"),
     WAITS_FOR_NO_TEXT(Mode.ORDERLY_WITHOUT_STORE, ""),
-    TRUSTS_ANY_STORED_RECORD(Mode.OLD_NODES, ""),
+    TRUSTS_ANY_STORED_RECORD(Mode.SOME_WITHOUT_RECORDS, ""),
     TRUSTS_A_TERM_THAT_HAS_NOT_STOPPED(Mode.NO_STORE, ""),
     TRUSTS_THE_STOP_OF_ANY_TERM(Mode.NO_STORE, ""),
     TRUSTS_NOTHING(Mode.ORDERLY, "loses a tick"),
-    IGNORES_THE_TICKS_OF_OLD_NODES(Mode.LEDGER, ""),
     LEAVES_A_LOST_RUN_OPEN(Mode.STORE, "two open runs"),
     FOLLOWS_ITS_OWN_CLOCK(Mode.SKEWED_CLOCKS, ""),
     TRUSTS_A_WRONG_CLOCK(Mode.WRONG_CLOCKS, "does not run"),
@@ -141,7 +139,7 @@ enum JobMutants implements JobSim.Parts {
         private List<JobAction> insteadOf(JobAction.Write write, Turn turn, long now) {
             if (mistake == WRITES_NOTHING_AT_THE_START && write.begins().isEmpty() && !hasLeftOutAWrite) {
                 hasLeftOutAWrite = true;
-                written(true, now);
+                written(now);
                 return step(turn, now);
             }
             hasLeftOutAWrite = true;
@@ -181,7 +179,7 @@ enum JobMutants implements JobSim.Parts {
         @Override
         public void conflict(Optional<JobRecord> stored, boolean isOlder, long now) {
             if (mistake == TAKES_A_CONFLICT_FOR_A_WRITE) {
-                written(true, now);
+                written(now);
             } else {
                 super.conflict(stored, isOlder && mistake != TAKES_AN_OLD_RECORD_FOR_A_NEW_ONE, now);
             }
@@ -260,16 +258,6 @@ enum JobMutants implements JobSim.Parts {
                         case TRUSTS_NOTHING -> false;
                         default -> super.isComplete(found);
                     };
-        }
-
-        @Override
-        JobRecord adopt(Found found, long now, List<JobAction> actions) {
-            if (mistake == IGNORES_THE_TICKS_OF_OLD_NODES
-                    && found.former().isPresent()
-                    && found.record().isPresent()) {
-                return super.adopt(new Found(true, found.record(), OptionalLong.of(0), false), now, actions);
-            }
-            return super.adopt(found, now, actions);
         }
 
         @Override

@@ -46,9 +46,7 @@ final class JobSim {
         /** The same faults without a store. Texts are lost and late. */
         NO_STORE,
         /** As {@link #STORE}, and some terms belong to nodes that keep no records. */
-        OLD_NODES,
-        /** The same, and all nodes share the table of ticks. */
-        LEDGER,
+        SOME_WITHOUT_RECORDS,
         /** As {@link #STORE}, with clocks that differ by seconds. */
         SKEWED_CLOCKS,
         /** As {@link #STORE}, with clocks that leap ahead by days, and back. */
@@ -129,8 +127,6 @@ final class JobSim {
         Text stored = Text.NONE;
         Text dump = Text.NONE;
         boolean isRestored;
-        long formerToken;
-        long formerTick = START;
         long refusedUntil;
 
         Job(JobSpec spec, long longestRun) {
@@ -148,17 +144,6 @@ final class JobSim {
 
         String group() {
             return spec.group().orElse(spec.name());
-        }
-
-        long enterFormer(long token) {
-            formerToken = Math.max(formerToken, token);
-            return formerTick;
-        }
-
-        boolean beginFormer(long token, long tick) {
-            boolean begins = token >= formerToken && tick > formerTick;
-            formerTick = begins ? tick : formerTick;
-            return begins;
         }
     }
 
@@ -289,7 +274,6 @@ final class JobSim {
         }
     }
 
-    @SuppressWarnings("deprecation") // simulates the table of ticks of 0.2.0
     private Job job(String name, long kind) {
         long period = List.of(10, 60, 7, 45, 5).get((int) kind) * SECOND;
         Schedule schedule = kind == 0
@@ -310,7 +294,6 @@ final class JobSim {
         spec = chance(30) ? spec.timeLimit(Duration.ofSeconds(between(2, 20))) : spec;
         spec = chance(20) ? spec.catchUp(Duration.ofSeconds(50)) : spec;
         spec = mode.hasFaults() && chance(10) ? spec.withoutLateTicks() : spec;
-        spec = mode == Mode.LEDGER && kind < 2 ? spec.formerId(name) : spec;
         return new Job(spec, chance(50) ? SECOND : 25 * SECOND);
     }
 
@@ -593,13 +576,14 @@ final class JobSim {
     private void grantAfter(long millis) {
         after(millis, () -> {
             Node node = nextHolder();
-            boolean hasOldNodes = mode == Mode.OLD_NODES || mode == Mode.LEDGER;
+            boolean isMixed = mode == Mode.SOME_WITHOUT_RECORDS;
             if (node.term != null || now < node.frozenUntil) {
                 grantAfter(100);
-            } else if (hasOldNodes && isStormy() && chance(30)) {
-                runOldTerm(++token, Math.min(CALM, now + between(1, 70 * SECOND)));
+            } else if (isMixed && isStormy() && chance(30)) {
+                token++;
+                runTermWithoutRecords(Math.min(CALM, now + between(1, 70 * SECOND)));
             } else {
-                boolean isKnown = token > 0 && (hasOldNodes || !isStormy() || chance(85));
+                boolean isKnown = token > 0 && (isMixed || !isStormy() || chance(85));
                 OptionalLong previous = isKnown ? OptionalLong.of(token) : OptionalLong.empty();
                 holder = new SimulatedTerm(this, node, ++token, previous);
                 node.term = holder;
@@ -612,17 +596,12 @@ final class JobSim {
         });
     }
 
-    /** A node of 0.2.0 runs the ticks of calendars that fall into its term. Its rates and delays have other ticks. */
-    private void runOldTerm(long oldToken, long until) {
+    /** A node without records runs the ticks of calendars that fall into its term. Its rates and delays have other ticks. */
+    private void runTermWithoutRecords(long until) {
         for (Job job : jobs) {
-            job.enterFormer(oldToken);
             for (long tick = job.after(now); job.is(Kind.CALENDAR) && tick < until; tick = job.after(tick)) {
                 long due = tick;
-                after(tick - now, () -> {
-                    if (mode != Mode.LEDGER || job.beginFormer(oldToken, due)) {
-                        judge.beginsOnAnOldNode(job, due);
-                    }
-                });
+                after(tick - now, () -> judge.beginsWithoutRecord(job, due));
             }
         }
         grantAfter(until - now + between(1, SECOND));

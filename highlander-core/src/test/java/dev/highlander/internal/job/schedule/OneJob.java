@@ -169,10 +169,6 @@ final class OneJob {
 
     /** Carries out the write that waits, and all later ones at once. */
     OneJob answer() {
-        return answer(true);
-    }
-
-    OneJob answer(boolean mayBegin) {
         isStoreSlow = false;
         stored.ifPresent(notices::found);
         notices.written(unanswered.record())
@@ -180,7 +176,7 @@ final class OneJob {
                         + (notice.isGivenUp() ? " given up" : "")));
         stored = Optional.of(JobRecord.parse(unanswered.record().content()).orElseThrow());
         unanswered = null;
-        return on(() -> machine.written(mayBegin, now));
+        return on(() -> machine.written(now));
     }
 
     OneJob conflictWith(JobRecord other) {

@@ -157,12 +157,10 @@ final class SimulatedTerm {
         }
     }
 
-    @SuppressWarnings("deprecation") // simulates the table of ticks of 0.2.0
     private final class Runner {
         private final Job job;
         private final JobMachine machine;
         private Stamp expected = Stamp.NONE;
-        private OptionalLong former = OptionalLong.empty();
         private RecordChain chain;
         private long version;
         private boolean hasAsked;
@@ -286,12 +284,10 @@ final class SimulatedTerm {
         private Runnable readNow() {
             Text text = job.stored;
             boolean isRestored = job.isRestored;
-            OptionalLong begun = job.spec.formerId().isPresent() ? OptionalLong.of(job.enterFormer(token)) : former;
             return () -> {
                 expect(text);
-                former = begun;
                 on(() -> machine.found(
-                        new Found(true, latestOf(text).map(this::ofEarlierRelease), former, isRestored), node.clock()));
+                        new Found(true, latestOf(text).map(this::ofEarlierRelease), OptionalLong.empty(), isRestored), node.clock()));
             };
         }
 
@@ -299,7 +295,7 @@ final class SimulatedTerm {
             RecordChain found = sim.rename.read(SimulatedTerm.this.version);
             return () -> {
                 expect(found);
-                on(() -> machine.found(new Found(true, latestInChain(), former, false), node.clock()));
+                on(() -> machine.found(new Found(true, latestInChain(), OptionalLong.empty(), false), node.clock()));
             };
         }
 
@@ -322,7 +318,7 @@ final class SimulatedTerm {
             return () -> {
                 if (result.isDone()) {
                     expect(result.chain());
-                    written(true);
+                    written();
                 } else if (isHeld()) {
                     boolean isOlder =
                             SimulatedRename.stampOf(result.chain().text()).version() <= version;
@@ -358,7 +354,7 @@ final class SimulatedTerm {
         }
 
         void foundTold() {
-            on(() -> machine.found(new Found(false, told(), former, false), node.clock()));
+            on(() -> machine.found(new Found(false, told(), OptionalLong.empty(), false), node.clock()));
         }
 
         private void again(Runnable work) {
@@ -374,7 +370,7 @@ final class SimulatedTerm {
                 if (isHeld()) {
                     node.tell(job, write.record());
                 }
-                node.after(sim.between(0, 5), () -> written(true));
+                node.after(sim.between(0, 5), this::written);
                 return;
             }
             store(write, expected, new Text(write.record(), Stamp.above(version, token, "id")));
@@ -405,16 +401,11 @@ final class SimulatedTerm {
                 sim.judge.stored(job, write.record());
             }
             Text stored = job.stored;
-            boolean mayBegin = !stored.stamp().equals(text.stamp())
-                    || write.begins()
-                            .filter(each -> each.attempt() == 1 && !each.byHand() && former.isPresent())
-                            .map(each -> job.beginFormer(token, each.tick().toEpochMilli()))
-                            .orElse(true);
             return () -> {
                 if (stored.stamp().equals(text.stamp())) {
                     expect(text);
                     queue.first().forEach(each -> each.machine.storeAnswers(node.clock()));
-                    written(mayBegin);
+                    written();
                 } else if (isHeld()) {
                     boolean isOlder = stored.stamp().version() <= version;
                     expect(stored);
@@ -427,10 +418,10 @@ final class SimulatedTerm {
             };
         }
 
-        private void written(boolean mayBegin) {
+        private void written() {
             isWriting = false;
             failingSince = NEVER;
-            on(() -> machine.written(mayBegin, node.clock()));
+            on(() -> machine.written(node.clock()));
         }
 
         private void start(RunRecord entry) {

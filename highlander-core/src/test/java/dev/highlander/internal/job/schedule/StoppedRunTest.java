@@ -31,7 +31,7 @@ class StoppedRunTest {
         job.isStoreSlow = true;
         job.machine.doubtStore();
         job.step().stopRun();
-        job.machine.written(true, millis(61));
+        job.machine.written(millis(61));
         assertThat(job.step().stopped).isEmpty();
 
         assertThat(job.answer().stopped).containsExactly("60");

@@ -41,7 +41,7 @@ public final class Query {
         ANY;
 
         /** Like {@link Query#within}. The query fails if another server answers. */
-        String within(long lockMillis, String query) {
+        public String within(long lockMillis, String query) {
             return Query.within(lockMillis, this == PRIMARY ? query + PostgresPrimary.OR_FAIL : query);
         }
     }

@@ -30,8 +30,7 @@ class TickConnectionTest {
                 .withPropertyValues(
                         "highlander.postgres.ledger=true",
                         "highlander.lease=8s",
-                        "highlander.when-stuck=report",
-                        "zone=UTC")
+                        "highlander.when-stuck=report")
                 .withBean(Ran.class, () -> ran)
                 .withBean("dataSource", HikariDataSource.class, () -> poolOfOne(url))
                 .withUserConfiguration(ScheduledFixture.Scheduling.class, CleanUp.class)
@@ -43,10 +42,6 @@ class TickConnectionTest {
                     }
                     assertThat(ran.next()).isEqualTo("ran");
                 });
-
-        assertThat(database.queryForList("select schedule from highlander_ticks", String.class))
-                .as("the id of version 0.2.0")
-                .containsExactly("cleanUp() * * * * * * ${zone}");
     }
 
     private static HikariDataSource poolOfOne(String url) {
@@ -57,7 +52,7 @@ class TickConnectionTest {
     }
 
     record CleanUp(Ran ran) {
-        @Scheduled(cron = "* * * * * *", zone = "${zone}")
+        @Scheduled(cron = "* * * * * *")
         @ClusterSingleton("jobs")
         void cleanUp() {
             ran.tell("ran");
