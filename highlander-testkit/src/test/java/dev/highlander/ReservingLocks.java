@@ -23,6 +23,7 @@ import java.util.function.Supplier;
 final class ReservingLocks implements ReservationShelf {
     final Map<String, String> records = new ConcurrentHashMap<>();
     final AtomicInteger reads = new AtomicInteger();
+    final AtomicInteger looks = new AtomicInteger();
     final AtomicInteger usesOfRecords = new AtomicInteger();
     volatile List<String> unmarked = List.of();
     volatile Map<String, String> busy = Map.of();
@@ -107,6 +108,7 @@ final class ReservingLocks implements ReservationShelf {
     @Override
     public List<String> unmarkedNodes() {
         reach();
+        looks.incrementAndGet();
         return unmarked;
     }
 

@@ -40,6 +40,12 @@ import org.jspecify.annotations.Nullable;
 public final class NodeReservations implements AutoCloseable {
     private static final int LEASES_BETWEEN_PERIODIC_LOOKS = 3;
 
+    /**
+     * How long a look may serve other keys, for each further key of this node. On Postgres, a look reads the locks of all keys, so a look
+     * for each run would make the server's work grow with the square of the jobs.
+     */
+    private static final long SHARING_NANOS_PER_KEY = 2_000_000;
+
     final ReservationShelf shelf;
     final Agenda decisions;
     final Time time;
@@ -54,6 +60,10 @@ public final class NodeReservations implements AutoCloseable {
     /** The result of the latest look. Only the status uses it. */
     volatile List<String> unmarked = List.of();
 
+    /** The latest look; null if it has failed. */
+    private volatile @Nullable Look latestLook;
+
+    private final Set<Key> claimedKeys = ConcurrentHashMap.newKeySet();
     private final String process = UUID.randomUUID().toString().substring(0, 13);
     private final Lane<String, Map<String, String>> reads;
     private final Lane<String, List<String>> looks;
@@ -92,7 +102,7 @@ public final class NodeReservations implements AutoCloseable {
         this.lease = locks.guarantee().lease().orElse(Lease.DEFAULT);
         this.name = locks.node().name();
         this.reads = new Lane<>(Integer.MAX_VALUE, shelf::read);
-        this.looks = new Lane<>(Integer.MAX_VALUE, any -> unmarked = shelf.unmarkedNodes());
+        this.looks = new Lane<>(Integer.MAX_VALUE, any -> look());
         this.sessions = new Lane<>(Integer.MAX_VALUE, any -> shelf.busySessions());
         this.writes = new Lane<>(1, one -> {
             one.get(0).run();
@@ -104,6 +114,7 @@ public final class NodeReservations implements AutoCloseable {
 
     /** Returns the claimant to give to the lock service in place of {@code claimant}. */
     public Claimant around(Key key, ReservingClaimant claimant) {
+        claimedKeys.add(key.normal());
         return shelf.covers(key) ? new Wrapper(Reservation.idOf(key), claimant) : claimant;
     }
 
@@ -149,6 +160,7 @@ public final class NodeReservations implements AutoCloseable {
 
     /** The singleton of {@code key} has closed. */
     public void forget(Key key) {
+        claimedKeys.remove(key.normal());
         decisions.execute(() -> {
             latest.remove(key.normal());
             waits.remove(key.normal());
@@ -178,6 +190,26 @@ public final class NodeReservations implements AutoCloseable {
     void listUnmarkedNodes(Consumer<List<String>> then, Consumer<String> failed) {
         nextPeriodicLookNanos = time.nanos() + LEASES_BETWEEN_PERIODIC_LOOKS * lease.nanos();
         looks.add(new Call<>("", then, failed));
+    }
+
+    private List<String> look() {
+        long sentAt = time.nanos() + time.leap();
+        try {
+            List<String> names = shelf.unmarkedNodes();
+            unmarked = names;
+            latestLook = new Look(sentAt, names);
+            return names;
+        } catch (RuntimeException | Error e) {
+            latestLook = null;
+            throw e;
+        }
+    }
+
+    /** Returns the latest look if other keys may share it. Each key decides whether it is recent enough for that key. */
+    Optional<Look> sharedLook() {
+        long leap = time.leap();
+        long earliest = Math.max(connectedAt, time.nanos() - (claimedKeys.size() - 1) * SHARING_NANOS_PER_KEY) + leap;
+        return Optional.ofNullable(latestLook).filter(look -> isReached && look.sentAt > earliest);
     }
 
     /** Looks now and then while this node {@code hasJobs}, so that the status names an unmarked node before the next run meets it. */
@@ -220,6 +252,9 @@ public final class NodeReservations implements AutoCloseable {
         conditions.close();
         abortedSessions.close();
     }
+
+    /** A look that has succeeded. {@code sentAt} includes the leaps of the clock. */
+    record Look(long sentAt, List<String> unmarked) {}
 
     private record Call<Q, A>(Q question, Consumer<A> then, Consumer<String> failed) {}
 

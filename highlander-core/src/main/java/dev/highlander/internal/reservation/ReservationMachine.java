@@ -343,12 +343,12 @@ class ReservationMachine implements ReservationAction.Answers {
             review();
         }
         if (!relies() && !wants()) {
-            allObey = false; // rule 7: the next reservation needs a look of its own
+            allObey = false; // rule 7: the next reservation needs a recent look
             unmarked = wantedNanos > 0 ? unmarked : List.of(); // the status names them while the run lasts
         } else if (now >= nextLook()) {
             isLooking = true;
             // All keys of a node look at the same moments, so that they share their requests.
-            lookAt = now - Math.floorMod(now, renewalNanos) + renewalNanos;
+            lookAt = latestMomentToLook() + renewalNanos;
             actions.add(new ReservationAction.ListUnmarkedNodes());
         }
         if (now >= nextRequest()) {
@@ -357,6 +357,18 @@ class ReservationMachine implements ReservationAction.Answers {
         List<ReservationAction> due = List.copyOf(actions);
         actions.clear();
         return due;
+    }
+
+    private long latestMomentToLook() {
+        return now - Math.floorMod(now, renewalNanos);
+    }
+
+    /**
+     * Rule 7: whether an earlier look of this node may answer {@link ReservationAction.ListUnmarkedNodes}. That look must be as recent as
+     * the one on which a run would rely now if it had reserved long ago.
+     */
+    boolean acceptsLook(long sentAt) {
+        return hasLock() && sentAt >= latestMomentToLook() && sentAt > connectedAt;
     }
 
     private void review() {

@@ -505,9 +505,7 @@ public final class ReservedHold implements Hold, Reserver, ReservationShelf.Sour
                         why);
             });
         } else if (action instanceof ReservationAction.ListUnmarkedNodes) {
-            node.listUnmarkedNodes(
-                    names -> postToMachine(each -> each.looked(names)),
-                    why -> postToMachine(each -> each.lookFailed(why)));
+            look(Objects.requireNonNull(machine));
         } else if (action instanceof ReservationAction.Start start) {
             wait = null;
             awaitsReservation = false;
@@ -559,6 +557,15 @@ public final class ReservedHold implements Hold, Reserver, ReservationShelf.Sour
         } else {
             read(recordId, asker);
         }
+    }
+
+    private void look(ReservationMachine asker) {
+        Consumer<List<String>> answer = names -> postToMachine(each -> each.looked(names));
+        node.sharedLook()
+                .filter(look -> asker.acceptsLook(look.sentAt()))
+                .ifPresentOrElse(
+                        look -> answer.accept(look.unmarked()),
+                        () -> node.listUnmarkedNodes(answer, why -> postToMachine(each -> each.lookFailed(why))));
     }
 
     private void read(String recordId, Answers asker) {

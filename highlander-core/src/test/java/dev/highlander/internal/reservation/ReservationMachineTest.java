@@ -99,6 +99,20 @@ class ReservationMachineTest {
     }
 
     @Test
+    void another_look_counts_only_since_the_latest_common_moment_and_reconnect_and_only_with_the_lock() {
+        at(101);
+        assertThat(machine.acceptsLook(100 * SECOND - 1)).isFalse();
+        assertThat(machine.acceptsLook(100 * SECOND)).isTrue();
+
+        machine.reconnected();
+        assertThat(machine.acceptsLook(101 * SECOND)).isFalse();
+        assertThat(machine.acceptsLook(101 * SECOND + 1)).isTrue();
+
+        machine.lockLost(Loss.DISCONNECTED);
+        assertThat(machine.acceptsLook(101 * SECOND + 1)).isFalse();
+    }
+
+    @Test
     void an_unreserved_hold_keeps_the_deadline_of_its_lock() {
         at(100);
         machine.lockLost(Loss.REVOKED);

@@ -38,6 +38,7 @@ enum ReservationMutant {
     ONLY_THAT_JOB_WAITS,
     ANY_PROOF,
     NO_LOOK,
+    ACCEPTS_OLD_LOOK,
     KEEPS_BESIDE_OLD,
     YIELDS_ONLY_WITH_LOCK,
     FREES_AGAIN_BY_NAME,
@@ -56,7 +57,7 @@ enum ReservationMutant {
 
     Hazard hazard() {
         return switch (this) {
-            case NO_LOOK, KEEPS_BESIDE_OLD, YIELDS_ONLY_WITH_LOCK, SKIPS_ANY_TERM -> Hazard.OLDER_NODE;
+            case NO_LOOK, ACCEPTS_OLD_LOOK, KEEPS_BESIDE_OLD, YIELDS_ONLY_WITH_LOCK, SKIPS_ANY_TERM -> Hazard.OLDER_NODE;
             case MISSING_IS_FREE, FINGERPRINT_OF_WAITER -> Hazard.LOST_RECORD;
             case FREES_AT_ONCE, FREES_RENEWED, PROVES_AFTER_RECONNECT -> Hazard.CLONE;
             default -> Hazard.NONE;
@@ -214,6 +215,11 @@ enum ReservationMutant {
         @Override
         void looked(List<String> unmarkedNodes) {
             super.looked(is(NO_LOOK) ? List.of() : unmarkedNodes);
+        }
+
+        @Override
+        boolean acceptsLook(long sentAt) {
+            return is(ACCEPTS_OLD_LOOK) ? hasLock() : super.acceptsLook(sentAt);
         }
 
         @Override

@@ -1,5 +1,6 @@
 package dev.highlander.internal.reservation;
 
+import dev.highlander.internal.reservation.NodeReservations.Look;
 import dev.highlander.internal.reservation.ReservationAction.Answers;
 import dev.highlander.internal.reservation.ReservationMachine.Reserving;
 import dev.highlander.lock.Key;
@@ -50,6 +51,7 @@ final class ReservationSimulation {
         RESTART_MET_FROZEN_HOLDER,
         CLONE_FREED_LIVING_RUN,
         WAIT_RESUMED,
+        LOOK_SHARED,
         WAITER_SKIPPED,
         STARTED_TERM_SKIPPED,
         HAZARD_MET_RESERVATION
@@ -211,6 +213,7 @@ final class ReservationSimulation {
         boolean isAway;
         Term term;
         Term lastStarted;
+        Look latestLook;
         long connectedAt;
         TallyMachine.Memory memory = TallyMachine.Memory.NONE;
 
@@ -533,7 +536,7 @@ final class ReservationSimulation {
             } else if (action.isOfTally()) {
                 send(() -> executeOnTally(action, asker), () -> asker.failed("timed out"));
             } else if (action instanceof ReservationAction.ListUnmarkedNodes) {
-                send(this::look, () -> machine.lookFailed("timed out"));
+                look();
             } else if (action instanceof ReservationAction.Start start) {
                 judge(wait.tally);
                 startedToken = token;
@@ -571,9 +574,24 @@ final class ReservationSimulation {
             return () -> asker.found(text);
         }
 
-        private Runnable look() {
-            List<String> unmarked = hasOlderNode ? List.of("older") : List.of();
-            return () -> machine.looked(unmarked);
+        /** The node offers its latest look however old that is, so the machine alone must refuse it. */
+        private void look() {
+            Look shared = node.latestLook;
+            if (shared != null && machine.acceptsLook(shared.sentAt())) {
+                seen.add(Seen.LOOK_SHARED);
+                network.add(new Due(now, () -> on(() -> machine.looked(shared.unmarked()))));
+                return;
+            }
+            long sentAt = node.clock();
+            send(
+                    () -> {
+                        Look look = new Look(sentAt, hasOlderNode ? List.of("older") : List.of());
+                        return () -> {
+                            node.latestLook = look;
+                            machine.looked(look.unmarked());
+                        };
+                    },
+                    () -> machine.lookFailed("timed out"));
         }
 
         /** Executes a write or a read on the server, and returns its answer. */
