@@ -60,7 +60,7 @@ final class FormerTicksTest {
     }
 
     @Test
-    void the_row_of_another_term_key_method_or_expression_proves_nothing() throws SQLException {
+    void the_row_of_an_earlier_term_or_of_another_key_method_or_expression_proves_nothing() throws SQLException {
         store("public");
         FormerTicks ticks = node();
 
