@@ -86,13 +86,11 @@ class RunsBeforeAHandoverTest {
     }
 
     private void begin(Standstill.Kind kind, String name) {
-        send(RequestText.of(
-                new StandstillMessage.Begin(new Standstill(kind, name, "anna", time.instant(), false))));
+        send(RequestText.of(new StandstillMessage.Begin(new Standstill(kind, name, "anna", time.instant(), false))));
     }
 
     private void undrain() {
-        send(RequestText.of(
-                new StandstillMessage.End(new Subject(Standstill.Kind.NODE, "a"), time.instant(), "anna")));
+        send(RequestText.of(new StandstillMessage.End(new Subject(Standstill.Kind.NODE, "a"), time.instant(), "anna")));
     }
 
     /** Returns the answers. */

@@ -122,14 +122,13 @@ class SameMachineTest {
     }
 
     private void begin(Standstill.Kind kind, String name) {
-        operator.send(RequestText.of(
-                new StandstillMessage.Begin(new Standstill(kind, name, "anna", time.instant(), false))));
+        operator.send(
+                RequestText.of(new StandstillMessage.Begin(new Standstill(kind, name, "anna", time.instant(), false))));
         pass(20);
     }
 
     private void end(Standstill.Kind kind, String name) {
-        operator.send(
-                RequestText.of(new StandstillMessage.End(new Subject(kind, name), time.instant(), "anna")));
+        operator.send(RequestText.of(new StandstillMessage.End(new Subject(kind, name), time.instant(), "anna")));
         pass(5);
     }
 

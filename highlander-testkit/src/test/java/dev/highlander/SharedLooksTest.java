@@ -1,6 +1,5 @@
 package dev.highlander;
 
-import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -30,8 +29,11 @@ class SharedLooksTest {
         String id = Reservation.idOf(Key.of(name));
         Instant tick = moment.plusMillis(millis);
         Schedule once = Schedule.calendar("once", after -> Optional.of(tick).filter(after::isBefore));
-        stage.node.schedule(name, once, run -> reserved.add(
-                !Reservation.stored(Key.of(name), stage.shelf.records.getOrDefault(id, "")).isFree()));
+        stage.node.schedule(
+                name,
+                once,
+                run -> reserved.add(!Reservation.stored(Key.of(name), stage.shelf.records.getOrDefault(id, ""))
+                        .isFree()));
     }
 
     /** Two jobs are due at these times. With the others, the node shares a look for 200 ms. */

@@ -227,7 +227,8 @@ class StandstillMachineTest {
         }
         assertThat(obeyed()).containsExactly(drain.what());
 
-        hear(record(new End(drain.subject(), Instant.EPOCH, "ben"), machine.highestVersion() + 1).text());
+        hear(record(new End(drain.subject(), Instant.EPOCH, "ben"), machine.highestVersion() + 1)
+                .text());
         assertThat(obeyed()).isEmpty();
     }
 

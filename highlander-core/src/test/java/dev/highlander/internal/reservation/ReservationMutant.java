@@ -57,7 +57,8 @@ enum ReservationMutant {
 
     Hazard hazard() {
         return switch (this) {
-            case NO_LOOK, ACCEPTS_OLD_LOOK, KEEPS_BESIDE_OLD, YIELDS_ONLY_WITH_LOCK, SKIPS_ANY_TERM -> Hazard.OLDER_NODE;
+            case NO_LOOK, ACCEPTS_OLD_LOOK, KEEPS_BESIDE_OLD, YIELDS_ONLY_WITH_LOCK, SKIPS_ANY_TERM ->
+                Hazard.OLDER_NODE;
             case MISSING_IS_FREE, FINGERPRINT_OF_WAITER -> Hazard.LOST_RECORD;
             case FREES_AT_ONCE, FREES_RENEWED, PROVES_AFTER_RECONNECT -> Hazard.CLONE;
             default -> Hazard.NONE;

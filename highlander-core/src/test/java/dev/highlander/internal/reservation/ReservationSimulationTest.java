@@ -44,7 +44,12 @@ class ReservationSimulationTest {
                     .as("seed " + seed)
                     .doesNotContain(Seen.TWO_COPIES, Seen.NO_TIME_TO_STOP, Seen.BLOCKED_FOR_GOOD);
         }
-        assertThat(EnumSet.of(Seen.LONG_RUN_WITHOUT_LOCK, Seen.SUCCESSOR_FREED, Seen.WAIT_RESUMED, Seen.WAITER_SKIPPED, Seen.LOOK_SHARED))
+        assertThat(EnumSet.of(
+                        Seen.LONG_RUN_WITHOUT_LOCK,
+                        Seen.SUCCESSOR_FREED,
+                        Seen.WAIT_RESUMED,
+                        Seen.WAITER_SKIPPED,
+                        Seen.LOOK_SHARED))
                 .as("rare situations that the seeds of CI must reach")
                 .allMatch(each -> all.contains(each)
                         || find(each, 2000, hazard, true, ReservationMutant.NONE)

@@ -87,14 +87,17 @@ class PromisedBesideLedgerTest {
     /** The row counts only with the token of the key's latest term. */
     private static void restoreTicks(Database database) throws Exception {
         database.restore(Promises.in("postgres-ticks.txt"), "highlander_ticks");
-        String ledger = database.query("select tablename from pg_tables where tablename like 'highlander_ledger%'").get(0);
-        database.execute("update highlander_ticks set token = (select max(token) from " + ledger + " where key = 'reports')");
+        String ledger = database.query("select tablename from pg_tables where tablename like 'highlander_ledger%'")
+                .get(0);
+        database.execute(
+                "update highlander_ticks set token = (select max(token) from " + ledger + " where key = 'reports')");
     }
 
     private static void awaitJobRecord(Database database) {
         await().atMost(Duration.ofMinutes(2))
                 .ignoreExceptions() // until the table is there
-                .until(() -> !database.query("select 1 from highlander_jobs where record like '%yearly%'").isEmpty());
+                .until(() -> !database.query("select 1 from highlander_jobs where record like '%yearly%'")
+                        .isEmpty());
     }
 
     private static AnnotationConfigApplicationContext start(Database database) {

@@ -67,7 +67,8 @@ final class FormerTicksTest {
         assertThat(ticks.begunUntil(KEY, "daily", DAILY, 5)).isEmpty();
         assertThat(ticks.begunUntil(Key.of("mail"), "daily", DAILY, 4)).isEmpty();
         assertThat(ticks.begunUntil(KEY, "dail", DAILY, 4)).isEmpty();
-        assertThat(ticks.begunUntil(KEY, "daily", "0 30 3 * * * Europe/Berlin", 4)).isEmpty();
+        assertThat(ticks.begunUntil(KEY, "daily", "0 30 3 * * * Europe/Berlin", 4))
+                .isEmpty();
     }
 
     @Test

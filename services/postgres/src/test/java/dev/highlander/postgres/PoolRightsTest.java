@@ -50,7 +50,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The pool sets the schema orders and the role APP, of which LOGIN and NEXT are members. Like 0.4.0, a node with a URL knows neither. */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("thorough")
-@SuppressWarnings("deprecation") // the ticks of 0.2.0
 final class PoolRightsTest {
     private static final String ID = UUID.randomUUID().toString();
     private static final Key KEY = Key.of("report");
@@ -176,7 +175,8 @@ final class PoolRightsTest {
         assertThat(notes.load().toCompletableFuture().join()).contains(Map.of(ID, "two"));
         database.execute("insert into highlander_ticks values ('%s', '%s', 'daily() @daily', now(), %d, 'a')"
                 .formatted(database.nodes.namespace.name(), KEY, token));
-        assertThat(((FormerTicks) node.jobRecords()).begunUntil(KEY, "daily", "@daily UTC", token)).isPresent();
+        assertThat(((FormerTicks) node.jobRecords()).begunUntil(KEY, "daily", "@daily UTC", token))
+                .isPresent();
         assertThat(shelf(node.jobRecords()).replace(ID, "", "one")).isTrue();
         assertThat(shelf(node.jobRecords()).read(List.of(ID))).containsKey(ID);
         assertThat(((TermHistory) node.keyDirectory().orElseThrow()).terms(1).orElseThrow())

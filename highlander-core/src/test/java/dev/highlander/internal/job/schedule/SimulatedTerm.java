@@ -287,7 +287,8 @@ final class SimulatedTerm {
             return () -> {
                 expect(text);
                 on(() -> machine.found(
-                        new Found(true, latestOf(text).map(this::ofEarlierRelease), OptionalLong.empty(), isRestored), node.clock()));
+                        new Found(true, latestOf(text).map(this::ofEarlierRelease), OptionalLong.empty(), isRestored),
+                        node.clock()));
             };
         }
 

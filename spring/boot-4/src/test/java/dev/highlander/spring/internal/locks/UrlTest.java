@@ -103,11 +103,12 @@ class UrlTest {
                                     "select string_agg(distinct tableowner, ',') from pg_tables where tablename like 'highlander%'"))
                     .isEqualTo("anna");
             execute(administrator, "delete from highlander_jobs");
-            String ledger = text(administrator, "select tablename from pg_tables where tablename like 'highlander_ledger%'");
+            String ledger =
+                    text(administrator, "select tablename from pg_tables where tablename like 'highlander_ledger%'");
             execute(
                     administrator,
-                    "insert into highlander_ticks select 'default', key, 'yearly() 0 0 0 1 1 *', now() - interval '2 years', token, 'a' from "
-                            + ledger + " where key = 'jobs'");
+                    "insert into highlander_ticks select 'default', key, 'yearly() 0 0 0 1 1 *',"
+                            + " now() - interval '2 years', token, 'a' from " + ledger + " where key = 'jobs'");
 
             application.run(second ->
                     assertThat(new String[] {ran.next(), ran.next()}).containsExactlyInAnyOrder("yearly", "began"));

@@ -28,9 +28,7 @@ class TickConnectionTest {
         Ran ran = new Ran();
         Fakes.plain()
                 .withPropertyValues(
-                        "highlander.postgres.ledger=true",
-                        "highlander.lease=8s",
-                        "highlander.when-stuck=report")
+                        "highlander.postgres.ledger=true", "highlander.lease=8s", "highlander.when-stuck=report")
                 .withBean(Ran.class, () -> ran)
                 .withBean("dataSource", HikariDataSource.class, () -> poolOfOne(url))
                 .withUserConfiguration(ScheduledFixture.Scheduling.class, CleanUp.class)
