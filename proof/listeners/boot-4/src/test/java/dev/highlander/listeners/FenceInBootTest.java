@@ -24,12 +24,14 @@ import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.integration.dsl.IntegrationFlow;
 import org.springframework.integration.dsl.Pollers;
 import org.springframework.integration.jdbc.inbound.JdbcPollingChannelAdapter;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DataSourceUtils;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** The fence of an application that has no setting for it, on the pool that Boot has made. */
@@ -91,6 +93,23 @@ class FenceInBootTest extends FenceFixture {
 
         assertThat(ask(own, "select count(*) from pg_locks where locktype = 'advisory' and pid = pg_backend_pid()"))
                 .isEqualTo("0");
+    }
+
+    /** Spring would close that connection if the handler got a proxy of it. */
+    @Test
+    void a_handler_leaves_a_connection_open_that_all_threads_share() throws Exception {
+        ConfigurableApplicationContext application = withLocks(Application.class)
+                .initializers((GenericApplicationContext context) ->
+                        context.registerBean(DataSource.class, () -> new SingleConnectionDataSource(url, false)))
+                .run();
+        opened.push(application);
+        application.getBean(SingleConnectionDataSource.class).resetConnection(); // Boot has closed the first one
+        JdbcTemplate database = application.getBean(JdbcTemplate.class);
+
+        old.asHandler(() -> database.update(BILL));
+        database.update(BILL);
+
+        assertThat(bills()).isEqualTo(2);
     }
 
     /** A supplier may have taken its item from a mailbox, and a poll without a transaction may have marked its row for good. */

@@ -79,7 +79,11 @@ final class FencedPools {
     /** A {@code SingleConnectionDataSource} gives all threads one connection, so a pass would close it, or commit their transaction. */
     private static boolean sharesConnection(PoolSettings layer) {
         PoolSettings inner = layer.inner();
-        return inner != null ? sharesConnection(inner) : HAS_SPRING_JDBC && layer.source() instanceof SmartDataSource;
+        return inner != null ? sharesConnection(inner) : sharesConnection(layer.source());
+    }
+
+    static boolean sharesConnection(DataSource source) {
+        return HAS_SPRING_JDBC && source instanceof SmartDataSource;
     }
 
     /** Skips the wrappers around a known pool, because they may need the tenant of a request. */

@@ -80,7 +80,7 @@ public final class TermConnections extends AbstractBeanFactoryAwareAdvisingPostP
 
     public TermConnections(Mode fenceMode) {
         this.fenceMode = fenceMode;
-        advisor = new DefaultPointcutAdvisor(new Methods(), new Tie(poolsOfBoot));
+        advisor = new DefaultPointcutAdvisor(new Methods(), new Tie(poolsOfBoot, fenceMode));
         setProxyTargetClass(true);
         setOrder(HIGHEST_PRECEDENCE);
     }
@@ -217,8 +217,10 @@ public final class TermConnections extends AbstractBeanFactoryAwareAdvisingPostP
 
     private static final class Tie implements MethodInterceptor {
         private final Set<Object> poolsOfBoot;
+        private final Mode modeOfNode;
 
-        Tie(Set<Object> poolsOfBoot) {
+        Tie(Set<Object> poolsOfBoot, Mode modeOfNode) {
+            this.modeOfNode = modeOfNode;
             this.poolsOfBoot = poolsOfBoot;
         }
 
@@ -261,7 +263,9 @@ public final class TermConnections extends AbstractBeanFactoryAwareAdvisingPostP
             PoolDemand demand = PoolDemand.ofCurrentThread();
             KnownPool pool = poolOf(call);
             boolean seesAllBorrows = pool == KnownPool.HIKARI && poolsOfBoot.contains(source);
-            return new Lender(source, pool, false, Mode.DEFAULT, seesAllBorrows).lend(() -> {
+            // The fence would give a handler a proxy, which such a source does not recognize, and so closes.
+            Mode fence = modeOfNode == Mode.DEFAULT && FencedPools.sharesConnection(source) ? Mode.OFF : Mode.DEFAULT;
+            return new Lender(source, pool, false, fence, seesAllBorrows).lend(() -> {
                 if (demand != null) {
                     demand.warnIfUsedUp(source);
                 }
