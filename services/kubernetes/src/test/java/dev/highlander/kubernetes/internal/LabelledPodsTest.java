@@ -59,6 +59,20 @@ class LabelledPodsTest extends Scene {
         assertThat(labelled()).isEmpty();
     }
 
+    /** The annotation is stored data, so never change this sample. */
+    @Test
+    void a_label_that_an_earlier_version_has_set_is_removed() {
+        allow("a", "killed");
+        administer("PATCH", pods + "/killed", """
+                {"metadata":{"labels":{"example.com/runs":"yes"},
+                 "annotations":{"example.com.label.highlander.dev/runs":"set for mail-relay"}}}
+                """);
+
+        set("a", Key.of("mail-relay"));
+
+        assertThat(labelled()).containsExactly("a");
+    }
+
     @Test
     void a_restarted_container_removes_its_label_while_it_stands_by() {
         allow("a");
