@@ -47,11 +47,15 @@ side_by_side() {
   "${@:2}" &
 }
 
-# Builds the named releases, or else the latest, into the user's Maven repository, unless an earlier run has.
+previous_commit() {
+  sed -n '$s/.* //p' proof/compatibility/releases.txt
+}
+
+# Builds the previous release into the user's Maven repository, unless an earlier run has.
 own_repository=$HOME/.m2/repository
-build_old_releases() (
+build_previous_release() (
   cd proof/compatibility &&
-    "${JAVA_HOME:+$JAVA_HOME/bin/}java" -Dhighlander.repository="$own_repository" src/test/java/dev/highlander/upgrade/Version.java "$@"
+    "${JAVA_HOME:+$JAVA_HOME/bin/}java" -Dhighlander.repository="$own_repository" src/test/java/dev/highlander/upgrade/Version.java
 )
 
 has_passed() {

@@ -30,7 +30,7 @@ jobs:
           git config --system --add safe.directory '*'
       - uses: actions/checkout@v5
         with:
-          # The tests build the earlier releases from the history.
+          # The tests build the previous release from the history.
           fetch-depth: 0
           persist-credentials: false
       - uses: actions/setup-node@v5

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** A component is cut off, and takes longer to stop than its successor takes to settle. That successor is a node of the tested release. */
+/** A component is cut off, and takes longer to stop than its successor takes to settle. That successor is a node of the previous release. */
 @Tag("thorough")
 @EnabledOnOs(OS.LINUX)
 @Execution(ExecutionMode.CONCURRENT)
@@ -45,8 +45,7 @@ class OutageGraceIT {
     @BeforeAll
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
     static void build() throws Exception {
-        assumeTrue(!Version.TESTED.matches("0\\.[1-4]\\.0"), "needs 0.5.0");
-        released = Version.released(Version.TESTED);
+        released = Version.previous();
     }
 
     @Test

@@ -24,7 +24,6 @@ import java.util.Locale;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,20 +33,20 @@ import org.junit.jupiter.api.Timeout;
 @Tag("drills")
 @Timeout(value = 1, unit = TimeUnit.HOURS)
 class RestartIT {
-    private static final String NONE = "none";
-    private static final String PRESENT = "present";
-    private static final List<String> RELEASES = Version.releasesSince("0.5.0");
+    private enum Standby {
+        NONE,
+        PRESENT,
+        PREVIOUS
+    }
 
     /** Many JVMs that start at once would cost the running ones their leases. */
     private static final Semaphore STARTS = new Semaphore(2, true);
 
-    /** Each lane would otherwise build its release beside the nodes of the others. */
+    /** A lane would otherwise build the release beside the nodes of the others. */
     @BeforeAll
-    @Timeout(value = 1, unit = TimeUnit.HOURS)
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
     static void build() throws Exception {
-        for (String release : RELEASES) {
-            Version.released(release);
-        }
+        Version.previous();
     }
 
     /** The lock services take turns, because each has up to two JVMs for each standby. */
@@ -69,21 +68,19 @@ class RestartIT {
     }
 
     private static void drill(String service, String url) {
-        List<String> standbys =
-                Stream.concat(Stream.of(NONE, PRESENT), RELEASES.stream()).toList();
-        Drills.sideBySide(standbys, standby -> {
-            try (Nodes nodes = new Nodes(service, url, standby.replace('.', '-'))) {
+        Drills.sideBySide(List.of(Standby.values()), standby -> {
+            try (Nodes nodes = new Nodes(service, url, standby.name().toLowerCase(Locale.ROOT))) {
                 double seconds = killAndRestart(nodes, standby) / 1e9;
                 System.out.printf(Locale.ROOT, "%s, standby %s: %.1f s%n", service, standby, seconds);
             }
         });
     }
 
-    private static long killAndRestart(Nodes nodes, String standby) throws Exception {
+    private static long killAndRestart(Nodes nodes, Standby standby) throws Exception {
         NodeProcess holder = nodes.start("holder", Version.present());
         Drills.await("the first run", () -> nodes.ran("holder"));
-        if (!standby.equals(NONE)) {
-            nodes.start("standby", standby.equals(PRESENT) ? Version.present() : Version.released(standby));
+        if (standby != Standby.NONE) {
+            nodes.start("standby", standby == Standby.PRESENT ? Version.present() : Version.previous());
             // The standby is on the same machine, so it would prove the death itself if its first read came after it.
             MachineClock.until(MachineClock.nanos() + Lease.DEFAULT.nanos());
         }
@@ -91,12 +88,12 @@ class RestartIT {
         holder.signal("KILL");
         long killed = MachineClock.nanos();
         // A standby that ignored the reservation would have started within two leases.
-        MachineClock.until(killed + (standby.equals(NONE) ? 1 : 5) * Lease.DEFAULT.nanos() / 2);
+        MachineClock.until(killed + (standby == Standby.NONE ? 1 : 5) * Lease.DEFAULT.nanos() / 2);
         assertThat(nodes.ran("standby")).as("a run in %s", nodes.folder).isFalse();
 
         nodes.start("restarted", Version.present());
         long up = MachineClock.nanos();
-        String next = standby.equals(NONE) ? "restarted" : "standby";
+        String next = standby == Standby.NONE ? "restarted" : "standby";
         Drills.await("the next run in " + nodes.folder, () -> nodes.ran(next));
         assertThat(MachineClock.nanos() - killed)
                 .as("the wait in %s", nodes.folder)

@@ -13,13 +13,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** This version beside 0.4.0, which knows no reservations, and beside 0.5.0. A run is open at each step. */
+/** This version beside the previous release. A run is open at each step. */
 @Tag("drills")
 @Timeout(value = 1, unit = TimeUnit.HOURS)
 class RollingUpgradeIT {
     @Test
     void an_upgrade_and_its_rollback_repeat_no_tick_and_block_no_key() throws Exception {
-        Version old = Version.released("0.4.0");
+        Version old = Version.previous();
         Drills.sideBySide(Service.wanted(), service -> {
             List<Lane.Kind> kinds = service == Service.POSTGRES
                     ? List.of(Lane.Kind.PLAIN, Lane.Kind.SAME_MACHINE)
@@ -35,8 +35,8 @@ class RollingUpgradeIT {
     }
 
     @Test
-    void nodes_of_0_5_0_and_new_ones_obey_each_others_reservations() throws Exception {
-        List<Version> both = List.of(Version.released("0.5.0"), Version.present());
+    void old_and_new_nodes_obey_each_others_reservations() throws Exception {
+        List<Version> both = List.of(Version.previous(), Version.present());
         Drills.sideBySide(Service.wanted(), service -> {
             for (int first = 0; first < 2; first++) {
                 try (LocalServer server = service.start();
@@ -73,12 +73,11 @@ class RollingUpgradeIT {
         lane.start(old);
         lane.awaitRun();
         roll(lane, Version.present());
-        awaitOutlasting(lane);
         roll(lane, old);
         roll(lane, Version.present());
         awaitOutlasting(lane);
 
-        // A rollback after a crash leaves a reservation behind, which the next upgrade finds.
+        // The rollback after a crash finds the reservation of a dead run.
         for (Lane.Member member : lane.members()) {
             lane.end(member, "KILL");
         }
@@ -104,7 +103,7 @@ class RollingUpgradeIT {
         }
     }
 
-    /** Shows that the old nodes no longer prevent reservations. */
+    /** Shows that the old nodes have left nothing behind that prevents reservations. */
     private static void awaitOutlasting(Lane lane) throws Exception {
         OutlastDrill drill = new OutlastDrill(lane, new Random(1));
         lane.await(

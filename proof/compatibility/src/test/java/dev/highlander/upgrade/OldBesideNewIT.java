@@ -1,30 +1,20 @@
 package dev.highlander.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.highlander.cli.input.ExitStatus;
-import dev.highlander.drills.fault.SilentProxy;
 import dev.highlander.embedded.Ports;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.embedded.RedisServer;
-import dev.highlander.internal.reservation.Reservation;
-import dev.highlander.postgres.PostgresLedger;
 import java.io.IOException;
-import java.lang.module.ModuleDescriptor;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.ResultSet;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -41,8 +31,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
 /**
- * Nodes of a released version and of this one share their keys, as they do during a rolling upgrade. The release is
- * {@link Version#TESTED}, and a test is skipped if that release lacks its feature.
+ * Nodes of the previous release and of this version share their keys, as they do during a rolling upgrade.
  *
  * <p>Each step starts a JVM. So only {@code -Pdrills} tries each kind of request on each lock service.
  */
@@ -74,16 +63,10 @@ class OldBesideNewIT {
     @BeforeAll
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
     static void build(@TempDir Path archives) throws Exception {
-        List<Version> versions = List.of(Version.released(Version.TESTED), Version.present());
+        List<Version> versions = List.of(Version.previous(), Version.present());
         List<Version> archived = ClassArchives.create(versions, archives, database());
         old = archived.get(0);
         present = archived.get(1);
-    }
-
-    private static void since(String release) {
-        assumeTrue(
-                ModuleDescriptor.Version.parse(Version.TESTED).compareTo(ModuleDescriptor.Version.parse(release)) >= 0,
-                "needs " + release);
     }
 
     @AfterEach
@@ -132,12 +115,11 @@ class OldBesideNewIT {
         for (int i = 0; i < 2; i++) {
             Running standby = node(service, "job", other(holder.version()), holder);
             awaitStandby(standby, holder);
-            boolean isOld = standby.version().equals(old) && Version.TESTED.matches("0\\.[1-6]\\.0");
-            standby.await(isOld ? "answers where it is asked whether it lives" : "has confirmed that it is alive");
+            standby.await("has confirmed that it is alive");
 
             holder.kill();
 
-            standby.await(isOld ? "is dead, since it is refused" : "is dead, because its port now refuses");
+            standby.await("is dead, because its port now refuses");
             standby.await(TOKEN);
             holder = standby;
         }
@@ -145,62 +127,39 @@ class OldBesideNewIT {
 
     @Test
     void nodes_of_the_release_cooperate_on_tables_that_they_made() throws Exception {
-        since("0.2.0");
         cooperate(LockService.tables(jdbcDatabase()), old, present, present);
     }
 
     @Test
     @Tag("drills")
     void nodes_of_the_release_cooperate_on_tables_that_this_version_made() throws Exception {
-        since("0.2.0");
         shareNotes(LockService.tables(jdbcDatabase()), present, old, present);
     }
 
     @Test
     @Tag("drills")
     void nodes_of_the_release_cooperate_on_postgres() throws Exception {
-        since("0.2.0");
         shareTexts(LockService.postgres(database()), present, old);
     }
 
     @Test
     void nodes_of_the_release_cooperate_on_postgres_with_a_ledger() throws Exception {
-        since("0.2.0");
-        PostgresServer server = PostgresServer.shared(18);
-        String database = server.newDatabase();
-        LockService service = LockService.postgres(server.libpqUrl(database), "--ledger");
-        Running holder = shareNotes(service, old, present, present);
-        if (!Version.TESTED.equals("0.2.0")) {
-            return;
-        }
-
-        // A command of 0.2.0 that may not write the note only sends its text.
-        try (Connection connection = server.connect(database);
-                Statement statement = connection.createStatement()) {
-            statement.execute("create role stranger login password 'stranger'");
-        }
-        String url = server.libpqUrl(database).replaceFirst("//[^@]*@", "//stranger:stranger@");
-        ask(LockService.postgres(url), old, List.of(), "pause", "job");
-
-        holder.await(PAUSED, 2);
+        shareNotes(LockService.postgres(database(), "--ledger"), old, present, present);
     }
 
     @Test
     void nodes_of_the_release_cooperate_in_a_peer_cluster() throws Exception {
-        since("0.2.0");
         shareTexts(LockService.cluster("upgrade-" + UUID.randomUUID()), old, present);
     }
 
     @Test
     @Tag("drills")
     void nodes_of_the_release_cooperate_in_lock_files() throws Exception {
-        since("0.2.0");
         shareNotes(LockService.files(directory.resolve("locks")), present, old, old);
     }
 
     @Test
     void nodes_of_the_release_cooperate_on_redis() throws Exception {
-        since("0.3.0");
         assumeTrue(RedisServer.isInstalled(), RedisServer.missing());
         try (RedisServer server = RedisServer.start()) {
             cooperate(LockService.store(server.url()), old, present, old);
@@ -209,13 +168,11 @@ class OldBesideNewIT {
 
     @Test
     void an_agent_of_the_release_hands_a_job_to_this_version_on_postgres() throws Exception {
-        since("0.3.0");
         shareJob(LockService.postgres(database()), old, present);
     }
 
     @Test
     void an_agent_of_this_version_hands_a_job_to_the_release_on_redis() throws Exception {
-        since("0.3.0");
         assumeTrue(RedisServer.isInstalled(), RedisServer.missing());
         try (RedisServer server = RedisServer.start()) {
             shareJob(LockService.store(server.url()), present, old);
@@ -253,56 +210,6 @@ class OldBesideNewIT {
                 .contains(one.name(), two.name());
     }
 
-    /** A node of 0.5.0 reads no reservation if it may not use every table. */
-    @Test
-    @Tag("drills")
-    void beside_the_table_of_another_application_nobody_reserves_until_0_5_0_has_left() throws Exception {
-        assumeTrue(Version.TESTED.equals("0.5.0"), "needs 0.5.0");
-        PostgresServer server = PostgresServer.shared(18);
-        String name = server.newDatabase();
-        Path file = Files.writeString(directory.resolve("jobs.yaml"), """
-                jobs:
-                  export:
-                    shell: exec 9>>%s; flock -n 9 || echo '%s'; echo exports; exec sleep 900
-                    schedule: "* * * * *"
-                    catch-up: 1h
-                    user: %s
-                """.formatted(
-                        directory.resolve("lock"), Story.TWO_COPIES, System.getProperty("user.name")));
-        IntFunction<LockService> at = port ->
-                LockService.postgresWithLease("postgres://" + name + ":x@127.0.0.1:" + port + "/" + name, "10s");
-        try (Connection connection = server.connect(name);
-                Statement admin = connection.createStatement();
-                SilentProxy proxy = new SilentProxy(server.port())) {
-            admin.execute("create role " + name + " login password 'x'; create schema authorization " + name);
-            admin.execute(String.join(";", PostgresLedger.jobRecords("public", List.of())));
-            admin.execute(String.join(";", PostgresLedger.jobRecords(name, List.of(name))));
-            Callable<Boolean> isReserved = () -> {
-                try (ResultSet row = admin.executeQuery(
-                        "select record from " + name + ".highlander_jobs where record like 'reservation %'")) {
-                    return row.next()
-                            && !Reservation.parse(row.getString(1))
-                                    .orElseThrow()
-                                    .isFree();
-                }
-            };
-            Running newer = agent(at.apply(proxy.port()), present, file);
-            newer.await("export: exports");
-            await().atMost(TIMEOUT).until(isReserved);
-
-            Running older = agent(at.apply(server.port()), old, file);
-            await().atMost(TIMEOUT).until(() -> !isReserved.call());
-            proxy.silence(true, true);
-            older.await("export: exports");
-            assertThat(isReserved.call()).as("%s", story).isFalse();
-
-            proxy.heal();
-            older.killAll();
-            newer.await("export: exports", 2);
-            await().atMost(TIMEOUT).until(isReserved);
-        }
-    }
-
     private Running agent(LockService service, Version version, Path file) throws IOException {
         String name = version.name();
         List<String> words =
@@ -320,7 +227,6 @@ class OldBesideNewIT {
 
     @Test
     void applications_of_the_release_and_this_version_repeat_no_tick_of_each_other() throws Exception {
-        since("0.2.0");
         String url = jdbcDatabase();
         Running first = application(old, url);
         Running next = application(present, url);
@@ -334,42 +240,8 @@ class OldBesideNewIT {
                 .doesNotHaveDuplicates();
     }
 
-    /** The second upgrade finds the outdated records of the first. */
-    @Test
-    @Tag("drills")
-    void an_upgrade_from_0_3_0_without_records_and_its_rollback_repeat_no_tick_and_keep_a_pause() throws Exception {
-        assumeTrue(Version.TESTED.equals("0.3.0"), "only 0.3.0 has jobs that store no records by default");
-        String url = database();
-        Running holder = twoJobs(old, url);
-        holder.await(TICK);
-        ask(LockService.postgres(url), old, List.of(), "pause", "job");
-        for (Version version : List.of(present, old, present)) {
-            Running next = twoJobs(version, url);
-            next.await(PAUSED);
-            holder.terminate();
-            next.await(TICK, 3);
-            assertThat(next.said("job: tick ")).as("%s", story).isEmpty();
-            holder = next;
-        }
-        holder.terminate();
-
-        assertThat(started.stream().flatMap(each -> each.said(TICK).stream()))
-                .as("%s", story)
-                .doesNotHaveDuplicates();
-        JsonNode history = json(ask(LockService.postgres(url), old, List.of(), "history", "--json"));
-        assertThat(history.at("/jobs").findValuesAsString("name"))
-                .as("%s", story)
-                .containsExactly("report");
-    }
-
-    private Running twoJobs(Version version, String url) throws IOException {
-        String name = version.name() + "-" + started.size();
-        return start(new Running(version, name, "", story, version.application(TwoJobs.class, List.of(url, name))));
-    }
-
     @Test
     void commands_with_a_ledger_skip_after_each_others_success() throws Exception {
-        since("0.2.0");
         LockService service = LockService.postgres(database());
         for (Version first : List.of(old, present)) {
             assertThat(runOncePerDay(service, first, first.name()))
@@ -445,9 +317,9 @@ class OldBesideNewIT {
 
     /**
      * After {@link #moveAndKill}, each version stores a request. Nodes of the other version obey it, whether they run or start
-     * later, until {@code ender} ends it. Returns the holder, which has the second version.
+     * later, until {@code ender} ends it.
      */
-    private Running shareNotes(LockService service, Version first, Version second, Version ender) throws Exception {
+    private void shareNotes(LockService service, Version first, Version second, Version ender) throws Exception {
         Running drained = moveAndKill(service, first, second);
         ask(service, second, List.of(), "drain", drained.name());
         drained.await(DRAINED);
@@ -465,7 +337,6 @@ class OldBesideNewIT {
         ask(service, ender, List.of(), "undrain", drained.name());
 
         awaitStandby(restarted, holder);
-        return holder;
     }
 
     /** After {@link #moveAndKill}, nodes of both versions obey requests that are not stored, and their ends. */

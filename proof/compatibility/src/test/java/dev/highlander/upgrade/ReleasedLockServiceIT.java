@@ -14,18 +14,16 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The sample lock service of a release, compiled against that release, serves the present command. */
+/** The sample lock service of the previous release, compiled against that release, serves the present command. */
 @EnabledOnOs(OS.LINUX)
-@DisabledIfSystemProperty(named = "highlander.released", matches = "0\\.[12]\\.0", disabledReason = "needs 0.3.0")
 @Tag("thorough")
 class ReleasedLockServiceIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
-    private static final String SAMPLE = Version.COMMITS.get(Version.TESTED) + ":samples/lock-service/src/main";
+    private static final String SAMPLE = Version.COMMITS.get(Version.PREVIOUS) + ":samples/lock-service/src/main";
 
     private final List<Process> processes = new ArrayList<>();
 
@@ -72,16 +70,7 @@ class ReleasedLockServiceIT {
         Path sources = scratch.resolve("java");
         Path content = scratch.resolve("resources");
         Path provider = sources.resolve("com/example/folder/FolderProvider.java");
-        tool(
-                "javac",
-                "-proc:none",
-                "-cp",
-                Version.released(Version.TESTED).jar(),
-                "-sourcepath",
-                sources,
-                "-d",
-                content,
-                provider);
+        tool("javac", "-proc:none", "-cp", Version.previous().jar(), "-sourcepath", sources, "-d", content, provider);
         tool("jar", "-cf", Files.createDirectory(scratch.resolve("drivers")).resolve("folder.jar"), "-C", content, ".");
     }
 

@@ -19,28 +19,23 @@ import java.util.stream.Stream;
  *
  * @param name how the test calls it
  * @param jar the single jar that holds all of it
- * @param spring its module for Spring Boot, which the jar lacks. It is not built for 0.1.0
+ * @param spring its module for Spring Boot, which the jar lacks
  * @param options for the JVM of the command
  */
 public record Version(String name, Path jar, Path spring, List<String> options) {
     /** The commits of the releases, by their numbers, with the latest at the end. */
     static final Map<String, String> COMMITS = readReleases();
 
-    /** The release that tests run beside this version: the latest, unless {@code -Dhighlander.released} names another. */
-    public static final String TESTED = System.getProperty(
-            "highlander.released", List.copyOf(COMMITS.keySet()).get(COMMITS.size() - 1));
+    /** The number of the latest release, beside which a node of this version must run. */
+    static final String PREVIOUS = List.copyOf(COMMITS.keySet()).get(COMMITS.size() - 1);
 
     private static final Path JAR = Path.of("highlander-cli", "target", "highlander.jar");
+    private static final Path SPRING = Path.of("spring", "boot", "target", "classes");
     private static final File NOTHING = new File("/dev/null");
 
-    /**
-     * Builds the named releases, or else {@link #TESTED}, ahead of the tests. {@code .ci/run} runs this file as a source, so it may use
-     * only the JDK.
-     */
+    /** Builds the previous release ahead of the tests. {@code .ci/run} runs this file as a source, so it may use only the JDK. */
     public static void main(String[] args) throws IOException, InterruptedException {
-        for (String number : args.length == 0 ? List.of(TESTED) : List.of(args)) {
-            released(number);
-        }
+        previous();
     }
 
     private static Map<String, String> readReleases() {
@@ -56,15 +51,13 @@ public record Version(String name, Path jar, Path spring, List<String> options) 
         return commits;
     }
 
-    /** The numbers of the release {@code first} and of all later ones. */
-    public static List<String> releasesSince(String first) {
-        return COMMITS.keySet().stream().dropWhile(each -> !each.equals(first)).toList();
-    }
-
     /** The version that is being built; this module comes after the command in the build. */
     public static Version present() {
-        return new Version(
-                "new", repository().resolve(JAR), repository().resolve("spring/boot/target/classes"), List.of());
+        return new Version("new", repository().resolve(JAR), repository().resolve(SPRING), List.of());
+    }
+
+    public static Version previous() throws IOException, InterruptedException {
+        return released(PREVIOUS);
     }
 
     /** A released version. It is built from the history once, and kept in the local Maven repository under its commit. */
@@ -83,13 +76,9 @@ public record Version(String name, Path jar, Path spring, List<String> options) 
         try {
             Path sources = Files.createDirectory(work.resolve("sources"));
             Path result = Files.createDirectory(work.resolve("result"));
-            String spring = springFolder(number);
-            String modules = "highlander-cli" + (spring.isEmpty() ? "" : "," + spring);
-            build(COMMITS.get(number), modules, sources, work.resolve("build.log"));
+            build(COMMITS.get(number), sources, work.resolve("build.log"));
             Files.move(sources.resolve(JAR), result.resolve("highlander.jar"));
-            if (!spring.isEmpty()) {
-                Files.move(sources.resolve(spring).resolve("target/classes"), result.resolve("spring"));
-            }
+            Files.move(sources.resolve(SPRING), result.resolve("spring"));
             Files.move(result, kept, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
             if (Files.notExists(kept)) { // otherwise another build was faster
@@ -104,22 +93,12 @@ public record Version(String name, Path jar, Path spring, List<String> options) 
         }
     }
 
-    /** The folder of the module for Spring Boot, or an empty text if no application of this release is tested. */
-    private static String springFolder(String number) {
-        return switch (number) {
-            case "0.1.0" -> "";
-            case "0.2.0" -> "highlander-spring-boot";
-            default -> "spring/boot";
-        };
-    }
-
     private static Path mavenRepository() {
         String usual = System.getProperty("user.home") + "/.m2/repository";
         return Path.of(System.getProperty("highlander.repository", usual)).toAbsolutePath();
     }
 
-    private static void build(String commit, String modules, Path sources, Path log)
-            throws IOException, InterruptedException {
+    private static void build(String commit, Path sources, Path log) throws IOException, InterruptedException {
         Path archive = sources.resolveSibling("sources.tar");
         execute(
                 repository(),
@@ -142,7 +121,7 @@ public record Version(String name, Path jar, Path spring, List<String> options) 
                         "-Derrorprone.main=-XDfast", // it has passed these checks, which take most of the time
                         "-Dmaven.test.skip=true",
                         "-pl",
-                        modules,
+                        "highlander-cli,spring/boot",
                         "-am",
                         "package"));
     }

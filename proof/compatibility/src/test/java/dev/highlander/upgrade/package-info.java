@@ -1,4 +1,4 @@
-/** Nodes of released versions and of this one side by side, as during a rolling upgrade. */
+/** Nodes of the previous release and of this version side by side, as during a rolling upgrade. */
 @NullMarked
 package dev.highlander.upgrade;
 

@@ -10,6 +10,7 @@ import java.util.regex.Pattern;
 /** A block of code in the README or the manual, with the number of its first line. */
 record Example(Path page, int line, String language, String code) {
     private static final Pattern BLOCK = Pattern.compile("(?ms)^( *)```(\\w*)\n(.*?)^ *```");
+    private static final Pattern CLASS = Pattern.compile("(?m)^(public )?class ");
 
     /** The examples in Java. */
     static List<Example> all() throws IOException {
@@ -32,7 +33,7 @@ record Example(Path page, int line, String language, String code) {
         return on(page, "java");
     }
 
-    private static List<Example> on(Path page, String languages) throws IOException {
+    static List<Example> on(Path page, String languages) throws IOException {
         String text = Files.readString(page);
         return BLOCK.matcher(text)
                 .results()
@@ -47,6 +48,12 @@ record Example(Path page, int line, String language, String code) {
                             block.group(3).indent(-block.group(1).length()));
                 })
                 .toList();
+    }
+
+    /** A sample's own page shows excerpts. On other pages, a class without its imports is an excerpt. */
+    boolean isExcerpt() {
+        return page.startsWith(Checkout.ROOT.resolve("samples"))
+                || (!code.startsWith("import ") && CLASS.matcher(code).find());
     }
 
     @Override

@@ -4,65 +4,24 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
-import javax.tools.JavaFileObject;
-import javax.tools.SimpleJavaFileObject;
-import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Each Java example compiles as it stands on its page, or is an excerpt of a class that another module compiles. */
 class ExamplesTest {
-    private static final Pattern CLASS = Pattern.compile("(?m)^(public )?class ");
     private static final Pattern MARKED_PART = Pattern.compile("(?s)// guide\n(.*?)// end");
-
-    /** Surrounds an example that has no imports, and declares the names that it takes for granted. */
-    private static final String SURROUNDINGS = """
-            import dev.highlander.*;
-            import dev.highlander.jdbc.datasource.TermDataSource;
-            import dev.highlander.job.*;
-            import dev.highlander.lock.*;
-            import dev.highlander.spring.ClusterSingleton;
-            import dev.highlander.supervisor.*;
-            import java.security.Security;
-            import java.time.*;
-            import java.util.concurrent.*;
-            import javax.sql.DataSource;
-            import org.springframework.kafka.annotation.KafkaListener;
-            import org.springframework.scheduling.annotation.Scheduled;
-            class MailRelay {
-                Highlander highlander;
-                DataSource pool;
-                org.springframework.context.Lifecycle consumer;
-                String url;
-                ZoneId zone;
-                static void fetchMail() {}
-                static void sendMail() {}
-                static void relay(Term term) {}
-                static void relay(DataSource database, Term term) {}
-                static void report(Instant tick) {}
-            """.replace('\n', ' ');
 
     @Test
     void each_example_compiles_and_uses_nothing_deprecated(@TempDir Path classes) throws IOException {
-        List<String> compiledElsewhere = recipesOfFlows();
-        List<JavaFileObject> sources = Example.all().stream()
-                .filter(example -> !isExcerpt(example) && !compiledElsewhere.contains(example.code()))
-                .map(ExamplesTest::source)
-                .toList();
-        List<String> options = List.of("-proc:none", "-Xlint:deprecation", "-Werror", "-d", classes.toString());
-        StringWriter errors = new StringWriter();
+        List<Example> whole =
+                Example.all().stream().filter(example -> !example.isExcerpt()).toList();
 
-        boolean compiled = ToolProvider.getSystemJavaCompiler()
-                .getTask(errors, null, null, options, null, sources)
-                .call();
-
-        assertThat(compiled).withFailMessage(errors::toString).isTrue();
+        ExampleCompiler.compile(whole, classes, "-Xlint:deprecation", "-Werror");
     }
 
     @Test
@@ -77,7 +36,7 @@ class ExamplesTest {
         }
 
         assertThat(Example.all())
-                .filteredOn(ExamplesTest::isExcerpt)
+                .filteredOn(Example::isExcerpt)
                 .isNotEmpty()
                 .allMatch(excerpt -> samples.stream().anyMatch(sample -> sample.contains(unindented(excerpt.code()))));
     }
@@ -114,62 +73,13 @@ class ExamplesTest {
                 : !name.equals("package-info");
     }
 
-    /** A sample's own page shows excerpts. On other pages, a class without its imports is an excerpt. */
-    private static boolean isExcerpt(Example example) {
-        String code = example.code();
-        return example.page().startsWith(Checkout.ROOT.resolve("samples"))
-                || (!code.startsWith("import ") && CLASS.matcher(code).find());
-    }
-
-    /** Keeps the name and the line numbers of the page, so that an error of the compiler points there. */
-    private static JavaFileObject source(Example example) {
-        return new SimpleJavaFileObject(example.page().toUri().normalize(), JavaFileObject.Kind.SOURCE) {
-            @Override
-            public CharSequence getCharContent(boolean ignoreEncodingErrors) {
-                return "package " + packageOf(example) + ";" + "\n".repeat(example.line() - 1)
-                        + completed(example.code());
-            }
-
-            @Override
-            public boolean isNameCompatible(String simpleName, Kind kind) {
-                return !simpleName.endsWith("-info");
-            }
-        };
-    }
-
-    /** The classes of one page share a package, because they may use each other. */
-    private static String packageOf(Example example) {
-        String scope = example.code().startsWith("import ") ? example.page().toString() : example.toString();
-        return scope.replaceAll("\\W", "_");
-    }
-
-    /** An example is a whole file, an annotated method, or statements. */
-    private static String completed(String code) {
-        if (code.startsWith("import ")) {
-            return code;
-        }
-        return SURROUNDINGS
-                + (code.startsWith("@") ? code : "void example() throws InterruptedException { " + code + "}") + "}";
-    }
-
     private static List<Path> guideClasses() throws IOException {
         return Checkout.files(".java").stream()
                 .filter(file -> file.getParent().endsWith("dev/highlander/guide"))
                 .toList();
     }
 
-    /** Only {@code proof/listeners} has the libraries for mail and SFTP, and it compiles these recipes with their imports. */
-    private static List<String> recipesOfFlows() throws IOException {
-        List<String> recipes = new ArrayList<>();
-        for (Path file : guideClasses()) {
-            if (file.startsWith(Checkout.ROOT.resolve("proof/listeners"))) {
-                recipes.add(withoutPackage(file));
-            }
-        }
-        return recipes;
-    }
-
-    private static String withoutPackage(Path file) throws IOException {
+    static String withoutPackage(Path file) throws IOException {
         return Files.readString(file).replaceFirst("^package .*;\n\n", "");
     }
 
@@ -187,7 +97,7 @@ class ExamplesTest {
                 .collect(joining()));
     }
 
-    private static String unindented(String code) {
+    static String unindented(String code) {
         return code.lines().map(String::strip).filter(line -> !line.isEmpty()).collect(joining("\n"));
     }
 }

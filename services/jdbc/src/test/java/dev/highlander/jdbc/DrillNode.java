@@ -52,8 +52,8 @@ final class DrillNode {
         TREE,
         /** {@code highlander run} with a guard that listens. */
         COMMAND,
-        /** A task on version 0.2.0. */
-        OLD
+        /** A task on the previous release, without certificates of death. */
+        RELEASED
     }
 
     private DrillNode() {}

@@ -78,11 +78,11 @@ final class DrillTest {
         Assumptions.assumeTrue(database.equals("postgres") || Make.MARIADB.isInstalled(), Make.MARIADB.missing());
         Map<Kind, String> jars = new EnumMap<>(Kind.class);
         Optional.ofNullable(System.getProperty("drills.command")).ifPresent(jar -> jars.put(Kind.COMMAND, jar));
-        Optional.ofNullable(System.getProperty("drills.old")).ifPresent(jar -> jars.put(Kind.OLD, jar));
+        Optional.ofNullable(System.getProperty("drills.released")).ifPresent(jar -> jars.put(Kind.RELEASED, jar));
         jars.values().forEach(jar -> assertThat(Path.of(jar)).isRegularFile());
         List<Kind> kinds = new ArrayList<>(List.of(Kind.TASK, Kind.TREE));
         kinds.addAll(jars.keySet());
-        if (!jars.containsKey(Kind.OLD)) {
+        if (!jars.containsKey(Kind.RELEASED)) {
             kinds.add(Kind.PLAIN);
         }
         List<Fault> each = Stream.of(Fault.values())
