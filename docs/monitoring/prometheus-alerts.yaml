@@ -119,7 +119,7 @@ groups:
         annotations:
           summary: "A transaction from before a takeover may block {{ $labels.key }} on {{ $labels.instance }}."
           description: "'highlander status' and the log of that node name the database session. End it if it belongs to the earlier holder. A restart or a step-down does not help."
-      # min() takes the node that knows the most. The second line is for nodes of 0.3.0, which do not judge their jobs.
+      # min() takes the node that knows the most. The second line is for nodes that do not report highlander_job_stalled.
       # A pause may cut a run short, so a job has a new hour after its resume.
       - alert: HighlanderJobNotSucceeded
         expr: (min by (namespace, job, key, name) (highlander_job_stalled)

@@ -134,7 +134,7 @@ tests:
       - expr: group by (alertname, key) (ALERTS{alertstate="firing"})
         eval_time: 20m
 
-  - name: A node judges its own long run, and the hour counts for a node of 0.3.0
+  - name: A node judges its own long run, and the hour counts for a node that does not
     interval: 1m
     input_series:
       - series: highlander_job_unsuccessful_seconds{job="a", instance="x", key="new", name="n"}

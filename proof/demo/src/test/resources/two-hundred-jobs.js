@@ -1,4 +1,4 @@
-// Answers the page's calls with "picture", which a test may change. It has only the fields of 0.8.0.
+// Answers the page's calls with "picture", which a test may change. It lacks the fields that addMissingFields fills in.
 // Node c crashed an hour ago. Since then, the balance has moved one key each minute.
 
 window.ago = minutes => new Date(Date.now() - minutes * 60_000).toISOString();

@@ -192,12 +192,12 @@ class OutageGraceTest {
 
     @ParameterizedTest
     @CsvSource({"false, 33", "true, 3"})
-    void a_reconnect_gains_no_time_and_ends_the_grace_if_it_finds_an_older_node(boolean hasOlderNode, int seconds) {
+    void a_reconnect_gains_no_time_and_ends_the_grace_beside_an_unmarked_node(boolean hasUnmarked, int seconds) {
         start(child);
         stage.cutOff();
         time.advance(ofSeconds(10));
 
-        shelf.unmarked = hasOlderNode ? List.of("old") : List.of();
+        shelf.unmarked = hasUnmarked ? List.of("old") : List.of();
         stage.reconnect();
 
         assertThat(secondsUntilHalt()).isEqualTo(seconds);

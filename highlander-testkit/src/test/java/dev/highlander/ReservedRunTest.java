@@ -412,7 +412,7 @@ class ReservedRunTest {
     }
 
     @Test
-    void beside_an_older_node_a_run_begins_unreserved_and_reserves_once_that_node_has_left() {
+    void beside_an_unmarked_node_a_run_begins_unreserved_and_reserves_once_that_node_has_left() {
         shelf.unmarked = List.of("old");
         OpenSingleton job = start(node, HOURLY);
         assertThat(reservedAtStart).containsExactly(ZERO);
@@ -425,7 +425,7 @@ class ReservedRunTest {
     }
 
     @Test
-    void an_older_node_ends_the_reservation_and_the_guard_hears_of_it_first() {
+    void an_unmarked_node_ends_the_reservation_and_the_guard_hears_of_it_first() {
         Term term = start(node, HOURLY).term().orElseThrow();
         List<Boolean> wasReserved = new ArrayList<>();
         Reserver.of(term).beforeFreeing(left -> wasReserved.add(!record().isFree() && left.toSeconds() <= 10));
@@ -439,7 +439,7 @@ class ReservedRunTest {
     }
 
     @Test
-    void without_the_lock_an_older_node_stops_the_run_with_the_usual_time() {
+    void without_the_lock_an_unmarked_node_stops_the_run_with_the_usual_time() {
         start(node, HOURLY);
         away(ofSeconds(20));
         shelf.unmarked = List.of("old");
@@ -575,7 +575,7 @@ class ReservedRunTest {
 
     @Test
     @ResourceLock("the log of singletons")
-    void a_node_warns_once_that_an_older_node_exposes_it_to_a_halt() {
+    void a_node_warns_once_that_an_unmarked_node_exposes_it_to_a_halt() {
         shelf.unmarked = List.of("old");
 
         String log = loggedIn(() -> start(node, Schedule.fixedRate(Duration.ofMillis(100))));

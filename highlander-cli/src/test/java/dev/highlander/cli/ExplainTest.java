@@ -72,7 +72,7 @@ class ExplainTest {
     }
 
     @Test
-    void leaves_old_versions_to_the_manual_and_names_each_time_as_it_does() {
+    void names_no_version_and_names_each_time_as_the_manual_does() {
         environment.put("DATABASE_URL", "postgres://db.example/app");
 
         assertThat(run()).isZero();

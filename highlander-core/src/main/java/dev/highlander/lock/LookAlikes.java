@@ -12,8 +12,8 @@ import java.util.function.Function;
  * Makes keys that only look alike exclude each other. Authors of lock services use it.
  *
  * <p>Keys look alike if they have one {@linkplain Key#normal() normal form}. A key that differs from its normal form
- * takes two locks. The first is for the normal form. The second is for the text as written, and older versions take
- * only this lock. All other keys take one lock.
+ * takes two locks. The first is for the normal form. The second is for the text as written, which has the stored tokens, and is the only
+ * lock of a node that knows no normal form. All other keys take one lock.
  */
 public final class LookAlikes {
     private final Set<DoubleClaim> claims = ConcurrentHashMap.newKeySet();

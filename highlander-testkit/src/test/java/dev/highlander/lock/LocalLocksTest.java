@@ -147,9 +147,9 @@ class LocalLocksTest {
         assertThat(conditions.poll(120, TimeUnit.SECONDS)).isEqualTo(Condition.ready());
     }
 
-    /** An older version locks nothing but the file of the text as it was written. */
+    /** A node that knows no normal form locks only the file of the text as it was written. */
     @Test
-    void a_key_with_a_blank_waits_for_nodes_of_older_versions() throws Exception {
+    void a_key_with_a_blank_waits_for_the_lock_of_its_written_text() throws Exception {
         Key written = Key.of("mail-relay ");
         LockFile file = LockFile.of(directory.toRealPath(), Namespace.DEFAULT, written);
         LockRecord theirs = file.tryAcquire(Namespace.DEFAULT, written, Node.named("old"), Instant.now());

@@ -51,7 +51,7 @@ public record JobDefinition(
         Optional<Timing> timing) {
     /**
      * Whether a reload has nothing to change. The hash alone does not show that, because it is the same for {@code catch-up: 0} as
-     * for the default, which was zero until 0.4.0.
+     * for the default.
      */
     public boolean meansTheSameAs(JobDefinition other) {
         return hash.equals(other.hash) && timing.flatMap(Timing::catchUp).equals(other.timing.flatMap(Timing::catchUp));

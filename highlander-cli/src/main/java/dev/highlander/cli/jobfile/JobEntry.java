@@ -79,7 +79,7 @@ final class JobEntry {
                 .map(expression -> Schedule.cron(expression, zone))
                 .or(() -> own.get(Setting.EVERY))
                 .map(schedule -> timing(schedule, zone));
-        // These are hashed only if present, so that a job without them keeps the hash that earlier versions give it.
+        // These are hashed only if present, so that a job without them keeps its stored hash.
         var sameMachine = get(Setting.SAME_MACHINE).map(this::hashed);
         boolean keepsBackground = get(Setting.BACKGROUND).orElse(false) && hashed(true);
         var outlast = get(Setting.OUTLAST);
@@ -184,7 +184,7 @@ final class JobEntry {
                 hashed(get(Setting.PING)));
     }
 
-    /** Zero has the hash of the default, as in 0.4.0. */
+    /** Zero has the hash of the default. That is part of the stored format, so it must not change. */
     private Optional<Duration> catchUp() {
         hashed(get(Setting.CATCH_UP).filter(limit -> !limit.isZero()));
         return get(Setting.CATCH_UP);

@@ -124,7 +124,7 @@ class AgentTablesTest extends Agents {
         String[] failed = {"logs", "invoice", "--failed", "--output-directory", outputOf("b")};
         String copy =
                 SharedRecord.nameOf(LastOutput.placeOfFailure(Key.of("invoice")).toString());
-        // An agent of 0.4.0 stores no such copy.
+        // Stored output may lack that copy.
         eventually(() -> assertThat(execute("delete from highlander_outputs where id = '" + copy + "' returning 1"))
                 .isEqualTo("1"));
 

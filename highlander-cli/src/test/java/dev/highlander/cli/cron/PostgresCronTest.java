@@ -48,7 +48,7 @@ class PostgresCronTest extends Crontab {
         }
     }
 
-    /** Nodes of 0.2.0 know only {@code highlander_runs}. A test plays such a node by deleting the record of the job. */
+    /** A success may be stored only in {@code highlander_runs}, so the test deletes the job's record. */
     @Test
     void a_success_in_the_ledger_counts_unless_it_was_by_hand_or_lies_in_the_future() throws Exception {
         assertThat(run(0, LINE, RUNS).out()).containsExactly("ran");

@@ -300,7 +300,7 @@ class CrontabImportTest {
         assertThat(imported.remarks()).noneMatch(remark -> remark.contains("test && work"));
     }
 
-    /** The names with a hash are those that 0.6.0 gives. */
+    /** Never change the hashes in these names, because users have stored records under them. */
     @Test
     void what_the_import_adds_or_rewrites_renames_no_job() throws IOException {
         String crontab = "@daily test -e a && load\n@daily test -e b && load\n";

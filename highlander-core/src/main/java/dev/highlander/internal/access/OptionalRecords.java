@@ -24,6 +24,6 @@ public interface OptionalRecords {
     /** Replaces the problems of that copy among the {@linkplain Locks#problems problems of the node}. */
     void warnOfPauses(List<Problem> problems);
 
-    /** Makes this node use existing tables in spite of a connection limit, because agents of 0.3.0 have done so. */
+    /** Makes this node use existing tables in spite of a connection limit, as the manual says of an agent. */
     void belongToAgent();
 }

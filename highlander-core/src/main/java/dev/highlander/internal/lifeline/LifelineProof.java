@@ -16,7 +16,7 @@ import javax.crypto.spec.SecretKeySpec;
  * between them translates addresses or makes a second connection.
  *
  * <p>A listener may also send a nudge, which has the length of an answer. A caller asks for nudges by the first bytes of its
- * nonce. Version 0.2.0 knows no nudges: its listeners accept any nonce, and its callers do not ask.
+ * nonce. So a listener that knows no nudges sees an ordinary nonce, and a caller that does not ask gets none.
  */
 public final class LifelineProof {
     public static final int NONCE = 16;

@@ -53,8 +53,7 @@ public final class PlacementMachine {
     static final long ANSWER_NANOS = 300_000_000L;
 
     /**
-     * A node with more keys takes no part, because its lists would be too long. Like a node of an earlier version, it is never named and
-     * claims free keys at once.
+     * A node with more keys takes no part, because its lists would be too long. It is never named and claims free keys at once.
      */
     static final int MAX_KEYS = 10_000;
 

@@ -26,7 +26,7 @@ public record ClaimsMessage(String id, String node, boolean isWhole, List<Claim>
 
     private static final String ANSWER = "claims";
 
-    /** Follows a list, and says how many of its first claims are grave. It is a message of its own, so that 0.3.0 ignores it. */
+    /** Follows a list, and says how many of its first claims are grave. It is a message of its own, so that the list keeps its format. */
     private static final String GRAVE = "claims-grave";
 
     /** Follows a list too, with the positions of the claims whose children have started and are not ready yet. */
@@ -38,14 +38,14 @@ public record ClaimsMessage(String id, String node, boolean isWhole, List<Claim>
     /** Follows a list too, with the codes of its first claims, which are those with a trouble. */
     private static final String CODES = "claims-codes";
 
-    /** Follows a list too, with the position of a claim and the text of its note. Up to 0.9.0, any text in the list fails a check. */
+    /** Follows a list too, with the position of a claim and the text of its note. A text in the list itself would count as a trouble. */
     private static final String NOTE = "claims-note";
 
     /**
      * One singleton.
      *
      * @param trouble the text of its {@link Trouble}, or empty
-     * @param code the name of that trouble's kind, which a later version may have added. Nodes up to 0.8.0 send none
+     * @param code the name of that trouble's kind, which a later version may have added. Empty if the node has sent none
      */
     public record Claim(Key key, Share share, String trouble, String code, boolean isGrave, boolean isStarting) {
         public Claim(Key key, Share share, String trouble, boolean isGrave) {

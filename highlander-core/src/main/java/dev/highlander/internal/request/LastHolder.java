@@ -24,7 +24,7 @@ public final class LastHolder {
     static final long REPEAT_NANOS = 2_000_000_000L;
     /** How long a message counts, and how long a node then leaves the key to its sender. */
     public static final long TURN_NANOS = 5_000_000_000L;
-    /** A holder of 0.4.0 never answers. This is longer than a successor's wait for a default reservation. */
+    /** Ends the asking if the new holder never answers. That takes longer than a successor's wait for a default reservation. */
     static final int MAX_REPEATS = 300;
 
     private final Key key;

@@ -110,7 +110,7 @@ public final class Sentences {
                 ? Optional.empty()
                 : Optional.of(
                         list(nodes) + " did not answer."
-                                + " It may be frozen, cut off or very busy. A node without a singleton, or with an old version, does not answer either.");
+                                + " It may be frozen, cut off or very busy. A node without a singleton does not answer either.");
     }
 
     /** Says, without a full stop, that no answer has shown a standby for {@code keys}. */

@@ -6,7 +6,7 @@ package dev.highlander.internal.request;
  * @param text words that can follow "On this node,". Other nodes hear them, so they have no secrets
  */
 public record Trouble(Kind kind, String text) {
-    /** A stop that may be intended. It has no text, because readers up to 0.8.0 make a warning of any text. */
+    /** A stop that may be intended. It has no text, because a reader that ignores the code makes a warning of any text. */
     public static final Trouble STOPPED = new Trouble(Kind.STOPPED, "");
 
     /** A listener is paused or waits for its broker. Like {@link #STOPPED}, it has no text, because that may be normal. */

@@ -13,7 +13,6 @@ import java.util.zip.CRC32;
 
 /**
  * A node's list of the terms whose work runs. The page counts all other time as downtime, so a missing answer never shortens a downtime.
- * Nodes up to 0.8.0 send no such list.
  *
  * @param id identifies the sender, because several may have one node name
  * @param isWhole false if terms were left out to fit the report into one text

@@ -51,7 +51,7 @@ public record Reservation(
         }
     }
 
-    /** A record without a fingerprint, as the agent and versions before 0.7.0 write it. */
+    /** A record without a fingerprint, as the agent writes it. */
     public Reservation(
             Key key,
             long token,

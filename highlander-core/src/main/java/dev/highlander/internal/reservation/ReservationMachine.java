@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Lets a run go on through an outage of the lock service, without a second copy on another node. Otherwise the run would be stopped
  * 6 s after the last confirmed check, and halt the JVM if it ignored its interrupt. A run that is cut off can't learn that its reservation
- * was lost, ended by an operator, or ignored by an old node that has just joined, so a second copy can run in these three cases.
+ * was lost, ended by an operator, or ignored by an unmarked node that has just joined, so a second copy can run in these three cases.
  *
  * <p>Before a run, the term stores a reservation: a record that makes each successor wait. Only after that write is confirmed does the
  * term <em>rely</em> on it, which means that it adds the reserved time to the deadline of its hold. This machine decides when one term

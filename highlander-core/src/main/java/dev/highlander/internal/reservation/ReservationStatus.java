@@ -8,7 +8,7 @@ public record ReservationStatus(Kind kind, String detail) {
 
     /** The remedy for {@link Kind#PREVENTED}. A look does not show why a node lacks its mark. */
     public static final String FOR_PREVENTERS =
-            "Upgrade these nodes if they are older than 0.6.0. Otherwise grant their roles select, insert, update and delete on the"
+            "Upgrade these nodes if they run another version. Otherwise grant their roles select, insert, update and delete on the"
                     + " table of job records; on Postgres, all nodes must be able to use the same tables named highlander_jobs.";
 
     /** The remedy if a node has found itself without the mark, so that its tables are the cause and no version. */

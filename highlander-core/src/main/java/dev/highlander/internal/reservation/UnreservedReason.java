@@ -12,6 +12,7 @@ public enum UnreservedReason {
             "The key is not reserved, because stop-on-outage is set. Remove that setting to allow reservations."),
     VOLATILE_STORE(
             "Keys are not reserved, because this Redis may lose records. Give Redis an append-only file and no eviction, or set outlast."),
+    /** A node is unmarked, because of its version or its permissions. Messages between nodes carry this name. */
     OLDER_NODE(
             "The key had no reservation, because these nodes would ignore it: %s. An earlier warning names the remedy."),
     SHUTDOWN(
@@ -27,7 +28,7 @@ public enum UnreservedReason {
         this.advice = advice;
     }
 
-    /** {@code detail} is the older nodes, or the length of the reservation. The other reasons ignore it. */
+    /** {@code detail} is the unmarked nodes, or the length of the reservation. The other reasons ignore it. */
     public String advice(String detail) {
         return advice.replace("%s", detail);
     }

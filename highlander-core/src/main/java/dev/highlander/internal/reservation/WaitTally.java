@@ -7,8 +7,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The progress of the wait for a reservation, which one waiting term leaves to the next. It is stored in a record of its own, because
- * nodes of 0.5.0 take each change of a reservation for a renewal. Losing it only costs time.
+ * The progress of the wait for a reservation, which one waiting term leaves to the next. It is stored in a record of its own, because a
+ * waiting node may take any change of the reservation for a renewal. Losing it only costs time.
  *
  * @param hash names one exact text of the reservation
  * @param stood how long that text has stood unchanged since a startable hold first saw it

@@ -18,8 +18,7 @@ import java.util.Set;
  * would wait without any warning.
  *
  * <p>A node introduces itself with {@code application NAME}. Nodes of other applications answer with {@code application-keys NAME
- * HASH…}. A node that finds one of its keys there replies in the same way. Nodes before 0.4.0 ignore both. This class has no threads,
- * no I/O and no clock.
+ * HASH…}. A node that finds one of its keys there replies in the same way. This class has no threads, no I/O and no clock.
  */
 final class Applications {
     static final String INTRODUCTION = "application";

@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /**
  * The place for records about keys. {@link JobRecords} implement it, and it is usable whenever they are. No reader of
- * jobs sees these records, because 0.3.0 would show them as damaged. No lock depends on them.
+ * jobs sees these records, because it would show them as damaged. No lock depends on them.
  */
 public interface KeyShelf {
 

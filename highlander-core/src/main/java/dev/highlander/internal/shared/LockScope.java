@@ -37,7 +37,7 @@ public record LockScope(String place, Namespace namespace, String identity) {
         return hash("", "node " + process);
     }
 
-    /** Like {@link #workMark}, but the same for all stores. Only the strict fence uses it, and versions before 0.15.0 know no other. */
+    /** Like {@link #workMark}, but the same for all stores. Only the strict fence uses it. */
     public long keyMark(Key key) {
         return hash(key, "");
     }

@@ -29,7 +29,7 @@ public record SharedRecord(String name, Stamp stamp, String content) {
                 : new SharedRecord(name, stamps.get(0), text.substring(0, end));
     }
 
-    /** The content, followed by the stamp as a message that nodes of 0.2.0 ignore. */
+    /** The content, followed by the stamp as a message of its own. */
     public String text() {
         return content + ";" + MessageCodec.message(STAMP, stamp.token(), stamp.version(), stamp.id());
     }

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * instances count as different stages only if both their profiles and their databases differ, because either alone is common.
  *
  * <p>A node introduces each key with {@code stage KEY PROFILES DATABASE}, and a node of another stage answers with {@code stage-other} and
- * the same three words. Each word is a hash, and that of the key includes the application's name. Nodes before 0.10.0 ignore both messages.
- * This class has no threads, no I/O and no clock.
+ * the same three words. Each word is a hash, and that of the key includes the application's name. This class has no threads, no I/O and no
+ * clock.
  */
 public final class Stages {
     private static final String INTRODUCTION = "stage";

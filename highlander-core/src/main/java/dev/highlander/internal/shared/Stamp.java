@@ -11,7 +11,7 @@ import java.util.Comparator;
  * @param id orders writes of the same version, whose writers did not know of each other
  */
 public record Stamp(long token, long version, String id) implements Comparable<Stamp> {
-    /** The stamp of a note or text of 0.2.0, which has none. It precedes all others. */
+    /** Stands for the stamp of a stored note that has none. It precedes all others. */
     public static final Stamp NONE = new Stamp(0, 0, "");
 
     private static final long HIGHEST_VERSION = Long.MAX_VALUE / 2;

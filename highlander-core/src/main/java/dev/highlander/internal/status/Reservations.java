@@ -167,7 +167,7 @@ public final class Reservations {
         return new Entry(key, State.RUNNING, Optional.of(holder), waiting);
     }
 
-    /** An older node ignores the record and runs, so the record counts only if no node has answered. */
+    /** An unmarked node ignores the record and runs, so the record counts only if no node has answered. */
     private boolean waits(Key key, Entry entry) {
         if (entry.holder().isEmpty() || entry.state() == State.SILENT) {
             return false;

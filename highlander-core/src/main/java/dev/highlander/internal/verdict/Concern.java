@@ -10,7 +10,7 @@ import java.util.Optional;
  *
  * @param code the name of a {@link Code} or of a {@code Trouble.Kind}, or the code of a node's problem with its lock service
  * @param what names neither keys nor times, so that keys with the same finding share one concern
- * @param unknown whether this is a part that could not be read. Its level is a warning, because scripts for 0.3.0 know no other
+ * @param unknown whether this is a part that could not be read. Its level is a warning, because scripts expect no further level
  */
 public record Concern(Level level, String code, String what, String remedy, List<String> keys, boolean unknown) {
     /** Stands for the key in a remedy, until {@link #about} knows which keys share the concern. */

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Agents of all versions share this format. A listing is a compressed text of {@link MessageCodec}, sent in parts.
  *
  * @param refused whether the last reload was refused. The jobs are then those of the file before
- * @param noticesFail whether a mail or a script of {@code on-failure} has failed. Versions before 0.5.0 ignore it
+ * @param noticesFail whether a mail or a script of {@code on-failure} has failed
  */
 public record Listing(String node, boolean refused, List<Job> jobs, boolean noticesFail) {
     private static final String QUESTION = "agent-list";
@@ -63,7 +63,7 @@ public record Listing(String node, boolean refused, List<Job> jobs, boolean noti
      *
      * @param schedule empty for a daemon
      * @param why a clause that explains the kind; empty if the job is ready
-     * @param sameMachine the key that the job shares with others. Agents of 0.3.0 ignore it
+     * @param sameMachine the key that the job shares with others
      */
     public record Job(
             Key key, String hash, Optional<String> schedule, Kind kind, String why, Optional<Key> sameMachine) {}

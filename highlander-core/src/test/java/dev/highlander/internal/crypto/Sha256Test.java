@@ -13,7 +13,7 @@ class Sha256Test {
 
     /** With another hash, old and new nodes would not exclude each other. */
     @Test
-    void each_kind_of_key_has_the_hash_that_earlier_versions_store() {
+    void each_kind_of_key_has_the_hash_of_the_stored_format() {
         assertThat(hash(Key.of("mail-relay")))
                 .isEqualTo("b962b85bc9379c1fed746bd50542ef3d5fbb8fa3110809e389af7ed2ca275f89");
         assertThat(hash(Key.of("ma\u0308rz")))

@@ -153,7 +153,7 @@ class DirectoryOfTwoUsersTest {
     }
 
     @Test
-    void a_lock_file_of_an_earlier_version_is_a_problem_with_a_remedy() throws IOException {
+    void a_lock_file_that_the_group_may_not_write_is_a_problem_with_a_remedy() throws IOException {
         Path directory = directory("770");
         anna.does("take", directory);
         Path file = chmod(only(directory, "*.lock"), "600");

@@ -11,7 +11,7 @@ import java.time.Instant;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Processes of different versions use the same lock files. This one was written by an earlier version: never change it. */
+/** Processes of different versions use the same lock files. The sample has their stored format, so never change it. */
 class PromisedLockFileTest {
     private static final Path FILE = Path.of("src/test/resources/promises/mail-relay-038e89c2ecadc62d.lock");
     private static final LockRecord TERM = new LockRecord(
@@ -31,7 +31,7 @@ class PromisedLockFileTest {
     }
 
     @Test
-    void the_record_of_an_earlier_version_is_read_and_written_alike() throws IOException {
+    void the_sample_is_read_and_written_alike() throws IOException {
         byte[] recorded = Files.readAllBytes(FILE);
 
         assertThat(LockRecord.decode(recorded)).isEqualTo(TERM);

@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** The file has what earlier versions say: never change a line or its meaning here. A new kind of message gets a new line. */
+/** The file has the format between nodes, so never change a line or its meaning here. A new kind of message gets a new line. */
 class RunRequestMessageTest {
     private static final Key KEY = Key.of("billing");
     private static final String JOB = "send invoices";

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** The file has what earlier versions say: never change a line or what it means here. A new kind of message gets a new line. */
+/** The file has the format between nodes, so never change a line or what it means here. A new kind of message gets a new line. */
 class PlacementMessageTest {
     private static final Path FILE = Path.of("src/test/resources/promises/placements.txt");
 

@@ -72,7 +72,7 @@ class ClaimsMessageTest {
     }
 
     @Test
-    void the_text_of_a_note_follows_the_list_so_that_it_fails_no_check_of_an_older_reader() {
+    void the_text_of_a_note_follows_the_list_so_that_it_is_not_taken_for_a_trouble() {
         Claim note = new Claim(Key.of("a"), Share.HAS, "Failed once.", "WORK_FAILED", false, false);
         Claim problem = new Claim(Key.of("b"), Share.HAS, "Fails.", "WORK_KEEPS_FAILING", true, false);
 
@@ -87,7 +87,7 @@ class ClaimsMessageTest {
     }
 
     @Test
-    void codes_follow_the_list_so_that_an_older_reader_sees_a_fault_but_no_intended_stop() {
+    void codes_follow_the_list_so_that_the_list_alone_shows_a_fault_but_no_intended_stop() {
         Claim stopped = new Claim(Key.of("a"), Share.HAS, Trouble.STOPPED.text(), "STOPPED", false, false);
         Claim failed = new Claim(Key.of("b"), Share.HAS, "Failed.", "OF_A_LATER_VERSION", true, false);
 

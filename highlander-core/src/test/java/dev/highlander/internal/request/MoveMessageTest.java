@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /**
- * Nodes of different versions ask each other to leave keys to others. The file has what earlier versions say: never change a line or
- * what it means here. A new kind of message gets a new line.
+ * Nodes of different versions ask each other to leave keys to others. The file has the format between nodes, so never change a line or what
+ * it means here. A new kind of message gets a new line.
  */
 class MoveMessageTest {
     private static final Path FILE = Path.of("src/test/resources/promises/moves.txt");

@@ -72,7 +72,7 @@ class ReservationMachineTest {
     }
 
     @Test
-    void a_failed_look_and_an_older_node_permit_no_reservation() {
+    void a_failed_look_and_an_unmarked_node_permit_no_reservation() {
         machine.onRunsChanged(true, 40 * SECOND);
         at(100);
         machine.lookFailed("down");
@@ -229,7 +229,7 @@ class ReservationMachineTest {
     }
 
     @Test
-    void an_older_node_makes_a_run_rely_on_its_lock_alone() {
+    void an_unmarked_node_makes_a_run_rely_on_its_lock_alone() {
         reserve();
         at(102);
         machine.looked(List.of("old"));
@@ -237,7 +237,7 @@ class ReservationMachineTest {
     }
 
     @Test
-    void an_older_node_stops_a_run_without_its_lock() {
+    void an_unmarked_node_stops_a_run_without_its_lock() {
         renewWithoutLockAt120();
         machine.looked(List.of("old"));
 
@@ -270,7 +270,7 @@ class ReservationMachineTest {
     }
 
     @Test
-    void a_run_without_its_lock_looks_for_older_nodes_during_a_shutdown_too() {
+    void a_run_without_its_lock_looks_for_unmarked_nodes_during_a_shutdown_too() {
         renewWithoutLockAt120();
         machine.looked(List.of());
         machine.shutsDown();

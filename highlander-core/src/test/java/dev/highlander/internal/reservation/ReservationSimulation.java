@@ -194,7 +194,7 @@ final class ReservationSimulation {
         }
         if (hazard == Hazard.OLDER_NODE && nodes.get(0).term == null && network.isEmpty()) {
             hasOlderNode = !hasOlderNode;
-            if (hasOlderNode && meetsCondition) { // the holder can look, and the older node has to settle
+            if (hasOlderNode && meetsCondition) { // the holder can look, and the unmarked node has to settle
                 calmUntil = now + LEASE.settle();
             }
             return hasOlderNode;

@@ -14,8 +14,8 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /**
- * Nodes of different versions compare their records. The file has the messages of earlier versions: never change a line or its
- * meaning here. A new kind of message gets a new line.
+ * Nodes of different versions compare their records. The file has the format between nodes, so never change a line or its meaning here. A
+ * new kind of message gets a new line.
  */
 class GossipMessageTest {
     private static final Path FILE = Path.of("src/test/resources/promises/gossip.txt");

@@ -81,7 +81,7 @@ class ReservationRulesTest {
                         ended(End.OPEN, 0).standby("b").reserved(RELAY, true, 60),
                         "well wanted note TAKEOVER"),
                 row(
-                        "an older node ignores it",
+                        "an unmarked node ignores it",
                         lockedBy("b", RELAY).reserved(RELAY, true, 60).older("b"),
                         "well running"),
                 row(

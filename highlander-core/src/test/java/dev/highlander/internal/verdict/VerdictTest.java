@@ -168,7 +168,7 @@ class VerdictTest {
                         "a crash loop in an agent",
                         nothing().agent("a", "1", FAILING),
                         "problem failing problem AWAITS_RESTART"),
-                row("a crash loop on 0.3.0", nothing().trouble("a", LEAVES, false), "problem failing problem TROUBLE"),
+                row("a crash without a code", nothing().trouble("a", LEAVES, false), "problem failing problem TROUBLE"),
                 row("looping or never ready", running().trouble("a", HAS, true), "problem running problem TROUBLE"),
                 row(
                         "stuck in a pause",
@@ -296,7 +296,7 @@ class VerdictTest {
                         running().gap(Gap.Part.NODES).job(FAILED),
                         "problem idle problem RUN_FAILED STATUS_INCOMPLETE"),
                 row("a node does not answer", running().silent("b"), "unknown running STATUS_INCOMPLETE"),
-                row("a node of 0.3.0 has left", ended(End.UNKNOWN, 0), "unknown gone note NO_NODE"),
+                row("a term with an unknown end", ended(End.UNKNOWN, 0), "unknown gone note NO_NODE"),
                 row("a mistyped namespace", nothing(), "unknown"));
     }
 

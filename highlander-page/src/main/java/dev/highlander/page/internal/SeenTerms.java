@@ -95,7 +95,7 @@ final class SeenTerms {
                 work = new Work(Optional.of(work.firstSeen().orElse(readUntil)), workedAt, Optional.empty());
                 return unseenSince.map(since -> new Interruption(node, since, precision, readUntil));
             }
-            // An older node confirms nothing, and its term must not be drawn as one without work.
+            // A node that has never listed its work must not have its term drawn as one without work.
             boolean canConfirm = work.firstSeen().isPresent()
                     || reading.work().stream()
                             .anyMatch(each -> each.isWhole() && each.node().equals(node));

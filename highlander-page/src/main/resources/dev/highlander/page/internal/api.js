@@ -45,7 +45,7 @@ async function call(path, { body, withToken, csrf, timeout = 15 * SECOND } = {})
   }
 }
 
-// Behind a load balancer, a node of 0.8.0 may answer during an upgrade.
+// Behind a load balancer, a node of another version may answer, and leave these fields out.
 function addMissingFields(key) {
   key.interruptions ??= [];
   key.terms.forEach(term => { term.work ??= {}; });

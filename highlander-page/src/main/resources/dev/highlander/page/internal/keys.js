@@ -18,7 +18,7 @@ function rowsOf(keys) {
   return keys.flatMap(key => (key.jobs.length ? key.jobs : [null]).map(job => ({
     id: key.key + '/' + (job?.name ?? ''),
     name: job && job.name !== key.key ? `${key.key}/${job.name}` : key.key,
-    state: (job ?? key).state ?? key.state, // during an upgrade, a node of 0.3.0 may answer
+    state: (job ?? key).state ?? key.state, // an answer may lack the state of a job
     level: (job ?? key).level,
     key,
     job,

@@ -1,6 +1,6 @@
 // The overview of all keys, and the view of one key.
 
-// The server's verdict counts only while it is current. A node of 0.3.0 sends none.
+// The server's verdict counts only while it is current. An answer may also lack it.
 function verdict() {
   const isCurrent = state.picture.verdict && !state.failure && (state.picture.error || ageOfPicture() <= STALE_AFTER);
   return isCurrent ? state.picture : { verdict: 'unknown', headline: 'Status unknown' };

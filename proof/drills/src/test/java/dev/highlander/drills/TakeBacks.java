@@ -43,7 +43,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.postgresql.ds.PGSimpleDataSource;
 
-/** Measures on the wire how a holder takes its keys back from Postgres. It uses only classes that 0.4.0 has too. */
+/** Measures on the wire how a holder takes its keys back from Postgres. */
 final class TakeBacks implements AutoCloseable {
     /** So long that no regular check is counted. */
     private static final Lease LONG_LEASE = Lease.of(Duration.ofMinutes(20));

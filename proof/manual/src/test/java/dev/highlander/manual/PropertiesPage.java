@@ -8,7 +8,7 @@ import org.springframework.util.ClassUtils;
 
 /** Writes Spring's properties from the metadata that the starter has for editors. */
 final class PropertiesPage {
-    /** The metadata keeps the default {@code false} that 0.3.0 has promised, although records are stored without the property. */
+    /** The metadata has the default {@code false}, although records are stored without the property. */
     private static final String WITHOUT_DEFAULT = "highlander.postgres.job-records";
 
     private PropertiesPage() {}

@@ -57,7 +57,7 @@ public final class ClusterMessages {
         if (ask(List.of()).isEmpty()) { // after an answer, the member keeps texts for this visitor
             throw new UnavailableException(
                     "No member of the cluster " + format.cluster()
-                            + " answers a request. Use the same peers, cluster name and secret as its nodes. Nodes of old versions do not support requests.");
+                            + " answers a request. Use the same peers, cluster name and secret as its nodes.");
         }
         Thread carrier = Daemons.thread("highlander-messages", this::carry);
         carrier.start();

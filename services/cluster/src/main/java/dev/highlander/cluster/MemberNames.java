@@ -13,10 +13,10 @@ import org.jgroups.util.NameCache;
 /**
  * The names of the members. JGroups spreads the name of each channel, so any member can name the others, even frozen ones.
  *
- * <p>A channel is named {@code node [namespace]}. Members of earlier versions leave out the namespace, so they count in each one.
+ * <p>A channel is named {@code node [namespace]}. A member whose name has no namespace counts in each one.
  */
 final class MemberNames {
-    /** Asks for the names. No namespace is empty, so members of earlier versions answer with no texts. */
+    /** Asks for the names. No namespace is empty, so a member that takes this for an ordinary visit answers with no texts. */
     static final Visit QUESTION = new Visit(new UUID(0, 0), "", List.of());
 
     private MemberNames() {}

@@ -26,7 +26,7 @@ record StatusFormat(String cluster, @Nullable Seal seal) {
     /** The status. {@code members} lists the members of the view as {@code host:port}. */
     record Answer(List<String> members, MemberStatus status) {}
 
-    /** A question. It asks for the status unless it has a {@code visit}, which members of earlier versions do not answer. */
+    /** A question. It asks for the status unless it has a {@code visit}. */
     record Question(UUID id, Optional<Visit> visit) {}
 
     /**

@@ -41,8 +41,8 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /**
- * Members of different versions form one cluster, so each has to read the messages of the others. The files contain messages
- * of earlier versions. Never change a line or its sample. Add a line for each new kind of message.
+ * Members of different versions form one cluster, so each has to read the messages of the others. The files have the format between
+ * members, so never change a line or its sample. Add a line for each new kind of message.
  */
 class PromisedMessagesTest {
     private static final Path FOLDER = Path.of("src/test/resources/promises");
@@ -101,14 +101,14 @@ class PromisedMessagesTest {
             Map.entry("goodbye", new Goodbye(VIEW, new PossibleHolders(false, List.of(PEER))))));
 
     @Test
-    void earlier_members_read_what_this_one_writes() throws Exception {
+    void each_message_is_written_in_the_recorded_format() throws Exception {
         assertThat(SAMPLES.entrySet().stream()
                         .map(each -> each.getKey() + " " + HexFormat.of().formatHex(WireFormat.write(each.getValue()))))
                 .containsExactlyElementsOf(Files.readAllLines(FOLDER.resolve("messages.txt")));
     }
 
     @Test
-    void this_member_reads_what_earlier_ones_write() throws Exception {
+    void each_recorded_message_is_read() throws Exception {
         for (String line : Files.readAllLines(FOLDER.resolve("messages.txt"))) {
             String[] nameAndBytes = line.split(" ", 2);
             byte[] bytes = HexFormat.of().parseHex(nameAndBytes[1]);
@@ -124,7 +124,7 @@ class PromisedMessagesTest {
     }
 
     @Test
-    void this_member_opens_what_earlier_ones_have_sealed() throws Exception {
+    void each_recorded_sealed_message_is_opened() throws Exception {
         byte[] sealed = HexFormat.of()
                 .parseHex(Files.readString(FOLDER.resolve("sealed.txt")).strip());
         Seal seal = new Seal(new ClusterSecret("a secret of more than sixteen characters"), "orders", problem -> {});

@@ -22,8 +22,8 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /**
- * The command line of one version asks members of another for their status, and exchanges texts with them. The file has the
- * questions and answers of earlier versions. Never change a line or its sample.
+ * The command line of one version asks members of another for their status, and exchanges texts with them. The file has the format of the
+ * questions and answers, so never change a line or its sample.
  */
 class PromisedVisitsTest {
     private static final Path FILE = Path.of("src/test/resources/promises/visits.txt");
@@ -32,7 +32,7 @@ class PromisedVisitsTest {
     private static final List<String> TEXTS = List.of("who mail-relay", "standstills");
 
     @Test
-    void questions_are_written_and_read_as_in_earlier_versions() throws IOException {
+    void questions_are_written_and_read_in_the_recorded_format() throws IOException {
         assertQuestion("status-question", new Question(ID, Optional.empty()));
         assertQuestion("texts-question", new Question(ID, Optional.of(new Visit(new UUID(3, 4), "default", TEXTS))));
         assertQuestion("names-question", new Question(ID, Optional.of(MemberNames.QUESTION)));
@@ -45,7 +45,7 @@ class PromisedVisitsTest {
     }
 
     @Test
-    void a_status_is_written_and_read_as_in_earlier_versions() throws IOException {
+    void a_status_is_written_and_read_in_the_recorded_format() throws IOException {
         ClusterKey key = new ClusterKey("default", Key.of("mail-relay"));
         UUID run = new UUID(5, -6);
         Answer answer = new Answer(
@@ -64,7 +64,7 @@ class PromisedVisitsTest {
     }
 
     @Test
-    void texts_are_written_and_read_as_in_earlier_versions() throws IOException {
+    void texts_are_written_and_read_in_the_recorded_format() throws IOException {
         byte[] frame = assertRecorded("texts-answer", FORMAT.writeAnswer(ID, TEXTS));
 
         assertThat(FORMAT.readAnswer(ID, StatusFormat::texts, frame, 0, frame.length))

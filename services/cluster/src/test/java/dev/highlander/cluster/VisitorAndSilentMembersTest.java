@@ -94,7 +94,7 @@ class VisitorAndSilentMembersTest {
     }
 
     @Test
-    void members_of_earlier_versions_count_in_each_namespace_and_name_nobody() {
+    void members_without_a_namespace_count_in_each_one_and_name_nobody() {
         assertThat(MemberNames.in(
                         new Namespace("orders"), Stream.of("1 old", "2 new [orders]", "3 new [mails]", "1 old")))
                 .contains(List.of("new", "old"));

@@ -61,7 +61,7 @@ final class JobRecordsTest {
     }
 
     @Test
-    void a_node_adds_the_table_to_those_of_an_earlier_version_but_a_visitor_does_not() throws Exception {
+    void a_node_adds_a_missing_table_to_the_others_but_a_visitor_does_not() throws Exception {
         Administrator.execute(administrator, "drop table highlander_job");
         assertThat(Visitor.of(database).withJobRecords(JobRecords::absence)).isPresent();
 

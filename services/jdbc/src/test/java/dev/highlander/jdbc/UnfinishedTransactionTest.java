@@ -17,7 +17,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Somebody keeps a lock: a node of 0.2.0 that was cut off before its commit, or a person with an open transaction. */
+/** Somebody keeps a lock: a client that was cut off before its commit, or a person with an open transaction. */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("thorough")
 final class UnfinishedTransactionTest {

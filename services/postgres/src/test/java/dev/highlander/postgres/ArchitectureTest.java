@@ -47,7 +47,7 @@ class ArchitectureTest {
         refuse(TOP, PROVIDER);
     }
 
-    /** Class paths that were made by hand for earlier versions lack the JDBC module. */
+    /** Postgres' locks must work on a class path without the JDBC module. */
     @Test
     void only_the_code_for_data_sources_needs_the_jdbc_module() {
         noClasses()
@@ -59,9 +59,9 @@ class ArchitectureTest {
                 .check(MODULE);
     }
 
-    /** The socket factory is a released type, so it can't move to the package that uses it. */
+    /** The socket factory is public API, so it can't move to the package that uses it. */
     @Test
-    void internal_packages_use_only_values_and_the_socket_factory_of_the_released_types() {
+    void internal_packages_use_only_values_and_the_socket_factory_of_the_public_types() {
         noClasses()
                 .that()
                 .resideInAnyPackage(PROTOCOL, URL, SESSION, JOB)

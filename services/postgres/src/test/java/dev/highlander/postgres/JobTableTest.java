@@ -136,7 +136,7 @@ final class JobTableTest {
         assertThat(ready(node()).jobRecords().absence()).isEmpty();
     }
 
-    /** The old node stores nothing, as 0.5.0 does under any limit. */
+    /** The old node stores no records, so it needs no second connection. */
     @Test
     void in_a_rollout_with_full_pools_ticks_wait_for_the_second_connection_and_none_is_repeated() throws Exception {
         List<Connection> pools = new ArrayList<>();

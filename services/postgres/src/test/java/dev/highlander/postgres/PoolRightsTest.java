@@ -47,7 +47,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The pool sets the schema orders and the role APP, of which LOGIN and NEXT are members. Like 0.4.0, a node with a URL knows neither. */
+/** The pool sets the schema orders and the role APP, of which LOGIN and NEXT are members. A node with a URL knows neither. */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("thorough")
 final class PoolRightsTest {

@@ -26,8 +26,8 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /**
- * Nodes of different versions share a database, so each has to understand the other. The file has what earlier versions
- * say: never change a line or what it means here. A new kind of message gets a new line.
+ * Nodes of different versions share a database, so each has to understand the other. The file has the format between nodes, so never change
+ * a line or what it means here. A new kind of message gets a new line.
  */
 class PromisedNotificationsTest {
     private static final Path FILE = Path.of("src/test/resources/promises/notifications.txt");
@@ -74,7 +74,7 @@ class PromisedNotificationsTest {
     }
 
     @Test
-    void this_node_understands_what_earlier_ones_say() throws IOException {
+    void each_recorded_message_is_understood() throws IOException {
         Map<String, Object> meanings = meanings();
 
         assertThat(meanings.keySet()).containsExactlyElementsOf(Files.readAllLines(FILE));
@@ -98,7 +98,7 @@ class PromisedNotificationsTest {
     }
 
     @Test
-    void a_process_proves_that_it_lives_as_in_earlier_versions() {
+    void a_process_proves_that_it_lives_in_the_recorded_format() {
         byte[] challenge = LifelineProof.challenge("0123456789abcdef".getBytes(StandardCharsets.US_ASCII));
         InetSocketAddress at = new InetSocketAddress("10.0.0.5", 7000);
         InetSocketAddress from = new InetSocketAddress("10.0.0.9", 40_000);

@@ -183,7 +183,7 @@ final class ReservationShelfTest {
     }
 
     @Test
-    void an_older_node_is_unmarked_but_a_second_connection_or_another_namespace_does_not_count() throws Exception {
+    void an_unmarked_node_is_listed_but_a_second_connection_or_another_namespace_is_not() throws Exception {
         createTable("public");
         ReservationShelf shelf = shelf(node("a"));
         assertThat(database.nodes.opened().jobRecords().absence()).isEmpty();

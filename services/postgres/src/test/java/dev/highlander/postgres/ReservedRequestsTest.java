@@ -63,7 +63,7 @@ final class ReservedRequestsTest {
                 .isTrue();
     }
 
-    /** An asker without access to the records sends the texts of 0.4.0. */
+    /** An asker without access to the records sends only texts. */
     @ParameterizedTest
     @CsvSource({"true, true", "true, false", "false, true", "false, false"})
     void a_request_is_confirmed_only_when_the_run_must_have_stopped(boolean isPause, boolean readsRecords)

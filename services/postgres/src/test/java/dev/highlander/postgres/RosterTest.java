@@ -75,7 +75,7 @@ final class RosterTest {
         database.nodes.awaitStart();
         assertThat(directory.roster().connected()).contains(List.of(LONG));
 
-        try (Connection frozen = database.connect()) { // like a node of 0.1.0, whose name the server cuts off
+        try (Connection frozen = database.connect()) { // a client whose name the server cuts off
             Query.one(
                     frozen, "select set_config('application_name', ?, false)", new DatabaseEncoding(false).write(LONG));
             Query.one(frozen, "select pg_advisory_lock_shared(?, -8000)", Channels.nodes(database.nodes.namespace));

@@ -64,7 +64,7 @@ final class SideTableCreationTest {
     }
 
     @Test
-    void a_ledger_of_an_earlier_version_passes_its_owner_and_grants_on() throws Exception {
+    void a_ledger_without_side_tables_passes_its_owner_and_grants_on() throws Exception {
         createLedgerAlone("pg_monitor");
         database.execute("grant select on " + database.ledger + " to public");
         database.execute("alter table " + database.ledger + " owner to " + database.role);

@@ -83,8 +83,8 @@ import org.springframework.aot.hint.annotation.Reflective;
 public @interface ClusterSingleton {
     /**
      * The key. It must be the same on all instances, and in all versions of the application that run side by side. {@link
-     * dev.highlander.lock.Key#parse} reads it. May have {@code ${placeholders}}. It may have {@code #{expressions}} only if it begins
-     * with an expression, because earlier versions take any other value as plain text.
+     * dev.highlander.lock.Key#parse} reads it. May have {@code ${placeholders}}. It may have {@code #{expressions}} only if it begins with
+     * an expression.
      */
     String value();
 

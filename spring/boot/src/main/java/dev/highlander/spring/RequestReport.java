@@ -59,7 +59,7 @@ public record RequestReport(
                 receipt.silent());
     }
 
-    /** Keeps the outcomes of 0.2.0 for the failures that it knew, because scripts compare them. */
+    /** Some failures have an outcome of their own, which the manual shows and scripts compare. */
     private static String outcome(Action action, Receipt receipt) {
         if (receipt.outcome() != Receipt.Outcome.NOT_DONE || !receipt.busy().isEmpty()) {
             return receipt.outcome().name();

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Says that a person knows of one failure of a job. It is stored among the {@link KeyRecords}, because a node of 0.4.0 would erase it from
- * the job's own record. Each job has at most one.
+ * Says that a person knows of one failure of a job. It is stored among the {@link KeyRecords}, because a holder that does not know it would
+ * erase it from the job's own record. Each job has at most one.
  *
  * @param tick the last tick of the entry, in milliseconds. Missed ticks share an entry, and each new one is a new failure
  */

@@ -4,8 +4,8 @@ import dev.highlander.job.RunRecord;
 import java.util.function.Predicate;
 
 /**
- * The fate of the processes that a command has left behind. It stands at the end of the run's detail, so that older versions show
- * it too. The words of {@link #GOES_ON} are part of the format.
+ * The fate of the processes that a command has left behind. It stands at the end of the run's detail, so that each reader of the detail
+ * shows it. The words of {@link #GOES_ON} are part of the format.
  */
 public enum BackgroundWork {
     GOES_ON("background work goes on"),

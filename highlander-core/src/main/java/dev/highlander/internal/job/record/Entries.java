@@ -56,7 +56,7 @@ public final class Entries {
         return ended(open, Outcome.LOST, JobRecord.NEVER, isStopped(open) ? "" : JobRecord.NO_END);
     }
 
-    /** Notes who has stopped a run. A stop has no outcome of its own, because 0.4.0 drops entries with an unknown one. */
+    /** Notes who has stopped a run. A stop has no outcome of its own, because a reader may drop an entry whose outcome it does not know. */
     public static RunRecord stopped(RunRecord run, String asker) {
         return changed(run, run.outcome(), run.ended(), JobRecord.fitted(STOPPED_BY + asker));
     }

@@ -34,8 +34,8 @@ public record OncePer(Duration window, Instant tick) {
     /**
      * Finds a success that makes the run unnecessary. A run by hand never does.
      *
-     * @param inLedger the latest success in {@code highlander_runs}, which nodes of 0.2.0 write too. Its times are the server's,
-     *     converted to this machine's clock
+     * @param inLedger the latest success in {@code highlander_runs}, which may have runs that the job's record lacks. Its times are the
+     *     server's, converted to this machine's clock
      */
     public Optional<Success> doneBy(JobRecord record, Optional<Success> inLedger, Instant now) {
         List<Success> known = new ArrayList<>();

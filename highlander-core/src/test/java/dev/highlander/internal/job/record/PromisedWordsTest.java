@@ -8,7 +8,7 @@ import dev.highlander.lock.Hold;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** These words look like messages, but released versions write them and decide by them. Never change them. */
+/** These words look like messages, but nodes store them and decide by them. Never change them. */
 class PromisedWordsTest {
     @Test
     void the_words_of_jobs_stay() {

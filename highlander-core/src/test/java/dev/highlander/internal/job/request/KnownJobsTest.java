@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** The sample is a record as earlier versions store and tell it: never change it. */
+/** The sample has the format in which nodes store and tell a record, so never change it. */
 class KnownJobsTest {
     private static final Key KEY = Key.of("billing");
     private static final String ID = JobRecord.idOf(KEY, "invoices");

@@ -196,7 +196,7 @@ class JobMachineTest {
     }
 
     @Test
-    void a_retry_is_not_dropped_in_silence_when_an_older_node_has_dropped_its_run() {
+    void a_retry_is_not_dropped_in_silence_when_the_record_lacks_its_run() {
         OneJob job = new OneJob(HOURLY.retries(1)).until(3600).end(FAILED).stop();
         job.stored = JobRecord.parse(job.stored.orElseThrow().content().replaceFirst(";job-run .*", ""));
 

@@ -62,7 +62,7 @@ final class JobSim {
          * the hold.
          */
         CROWDED,
-        /** As {@link #SKEWED_CLOCKS}, and each new node waits for an initial delay. Some nodes are of 0.13.0, and take no tick back. */
+        /** As {@link #SKEWED_CLOCKS}, and each new node waits for an initial delay. Some nodes take no tick back. */
         DEPLOYMENTS,
         /** The same nodes, as in {@link #NO_STORE}. */
         DEPLOYMENTS_WITHOUT_STORE,
@@ -210,7 +210,7 @@ final class JobSim {
         }
     }
 
-    /** The takeover of 0.13.0. */
+    /** A takeover that keeps the earlier holder's wait. */
     private static final class KeepsEarlierWait extends ResumePoint {
         KeepsEarlierWait(JobTerm term) {
             super(term);

@@ -83,7 +83,7 @@ class FenceTest extends FenceFixture {
 
     /** Nodes of different versions must find each other's transactions, so these numbers and the kind of lock never change. */
     @Test
-    void it_takes_and_finds_the_marks_of_the_released_format() throws Exception {
+    void it_takes_and_finds_the_marks_in_their_promised_format() throws Exception {
         Connection released = transaction(
                 pool(url), "select pg_advisory_xact_lock_shared(7), pg_advisory_xact_lock_shared(3386074310223448364)");
 

@@ -227,7 +227,7 @@ if request == 'delete' then
 else
   value = put(name, old, 8, #ARGV)
 end
-if request == 'heartbeat' then -- the class HeartbeatFeed reads this message, and nodes of 0.3.0 ignore its text
+if request == 'heartbeat' then -- the class HeartbeatFeed reads this message
   local written, seal = ARGV[10], ''
   for i = 12, #ARGV, 2 do
     seal = ARGV[i] == 'seal' and ARGV[i + 1] or seal

@@ -294,7 +294,7 @@ class ServerSetUpTest {
         Store first = fixture.store(server.url());
         assertThat(first.create("notes", "pause", content("x"))).isPresent();
         assertThat(first.create("jobs", "run", content("x"))).isPresent();
-        server.command("HDEL", "highlander:notes", "pause"); // as a node of 0.3.0 does
+        server.command("HDEL", "highlander:notes", "pause"); // empties the shelf
         server.command("DEL", "highlander:jobs");
         assertThat(first.create("jobs", "run", content("y"))).isPresent();
         Store later = fixture.store(server.url());

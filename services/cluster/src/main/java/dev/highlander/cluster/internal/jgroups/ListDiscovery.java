@@ -19,7 +19,7 @@ public final class ListDiscovery extends TCPPING {
     public static final int MAX_FORMER = 32;
 
     public ListDiscovery(List<InetSocketAddress> peers) {
-        id = ClassConfigurator.getProtocolId(TCPPING.class); // each message has it, so older nodes need the same
+        id = ClassConfigurator.getProtocolId(TCPPING.class); // each message has it, so it must never change
         setPortRange(0);
         setInitialHosts(peers);
     }

@@ -82,7 +82,7 @@ public sealed interface ClusterMessage {
     record Goodbye(ViewId view, PossibleHolders possibleHolders) implements ClusterMessage {}
 
     /**
-     * A text of {@link dev.highlander.lock.Messages}. Send it only by {@link Mailbox}: members of earlier versions can't read it.
+     * A text of {@link dev.highlander.lock.Messages}. Send it only by {@link Mailbox}, which knows who can read it.
      */
     record Said(ViewId view, String namespace, String text) implements ClusterMessage {}
 

@@ -38,7 +38,7 @@ public final class ClusterProtocol {
     private final LoneStart loneStart;
     private final Member member;
     private final Mailbox mailbox = new Mailbox();
-    /** Null in tests that play a member of an earlier version. */
+    /** Null in tests that play a member that tells no previous tokens. */
     private final @Nullable PreviousTokens previousTokens;
 
     private final ArrayDeque<Heard> early = new ArrayDeque<>();

@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Carries the texts of {@link Messages} between members. Has no threads, no I/O and no clock.
  *
- * <p>Members of earlier versions report a {@link Said} as an error, so texts go only to members that have announced that they
- * can read them. The announcement is an {@link Ask} with the number {@link #ANNOUNCEMENT}, which no question has. Members of
- * earlier versions answer it like a question, and their answer is ignored. A member announces itself to each member that it
- * meets, when it has a text to send, and when it receives an announcement.
+ * <p>A member that knows no texts reports a {@link Said} as an error, so texts go only to members that have announced that they can read
+ * them. The announcement is an {@link Ask} with the number {@link #ANNOUNCEMENT}, which no question has. A member that knows no texts
+ * answers it like a question, and that answer is ignored. A member announces itself to each member that it meets, when it has a text to
+ * send, and when it receives an announcement.
  */
 public final class Mailbox {
     static final long ANNOUNCEMENT = -1;
@@ -26,8 +26,8 @@ public final class Mailbox {
 
     private static final ClusterKey ANNOUNCED = new ClusterKey("highlander", Key.of("texts"));
     /**
-     * The time after which a text repeats an unanswered announcement. A member of 0.2.0 drops one that arrives before its own view,
-     * so this is a fraction of {@link #ANSWER_TIME}.
+     * The time after which a text repeats an unanswered announcement. A member may drop one that arrives before its own view, so this is a
+     * fraction of {@link #ANSWER_TIME}.
      */
     private static final long AGAIN_NANOS = 200_000_000L;
     /** Texts that have waited this long are dropped. */

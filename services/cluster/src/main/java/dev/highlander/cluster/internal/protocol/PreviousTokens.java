@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A coordinator that leaves usually grants its keys first, and the next view drops those grants. So each member tells its new
  * coordinator the highest token under which it has started a child. A grant above that token does not count as a term.
  *
- * <p>Members of earlier versions report a new kind of message as an error. So these messages have forms that they ignore: a
+ * <p>A member reports an unknown kind of message as an error. So these messages have forms that it ignores if it does not know them: a
  * {@link Revokes} of negative tokens, and an {@link Ack} with a negative number.
  */
 public class PreviousTokens {

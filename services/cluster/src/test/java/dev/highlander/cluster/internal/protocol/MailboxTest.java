@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Members a and b, and one of an earlier version, which reads no texts. */
+/** Members a and b, and one that reads no texts. */
 class MailboxTest {
     private static final long SECOND = 1_000_000_000L;
     private static final Peer A = new Peer(0, 1);
@@ -64,7 +64,7 @@ class MailboxTest {
     }
 
     @Test
-    void an_earlier_member_gets_nothing_but_a_question_now_and_then() throws Exception {
+    void a_member_that_reads_no_texts_gets_only_a_question_now_and_then() throws Exception {
         for (int i = 0; i < 1000; i++) {
             say(A, "text " + i);
             now += SECOND / 100;

@@ -25,7 +25,7 @@ class PreviousTokenTest {
     private final StepLimit steps = new StepLimit();
     private final Map<Peer, ClusterProtocol> nodes = new HashMap<>();
     private final Map<Peer, List<Event>> inbox = new HashMap<>();
-    private final Set<Peer> earlierVersion = new HashSet<>();
+    private final Set<Peer> withoutTokens = new HashSet<>();
     private final List<Action.Granted> terms = new ArrayList<>();
     private final List<Peer> told = new ArrayList<>();
     private long lastView;
@@ -107,8 +107,8 @@ class PreviousTokenTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 2})
-    void a_coordinator_of_an_earlier_version_tells_nothing(int quorum) {
-        earlierVersion.add(A);
+    void a_coordinator_that_knows_no_previous_tokens_tells_nothing(int quorum) {
+        withoutTokens.add(A);
         holderAmong(quorum, C, A, B, C);
         claim(B);
 
@@ -185,7 +185,7 @@ class PreviousTokenTest {
 
     private void start(int quorum, Peer peer) {
         ClusterSettings settings = new ClusterSettings(Cast.TWO_OF_THREE.lease(), quorum, 0);
-        PreviousTokens previousTokens = earlierVersion.contains(peer) ? null : new PreviousTokens(quorum > 0, true);
+        PreviousTokens previousTokens = withoutTokens.contains(peer) ? null : new PreviousTokens(quorum > 0, true);
         nodes.put(
                 peer,
                 Rules.REAL.protocol(

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param onlyAfterTheFact whether two copies at once are accepted if none is left when their sides have met
  * @param drift the most by which a node's clock is slow or fast
  * @param crashLoop whether one node crashes again and again, and all others stay
- * @param previousTokens gives each node its way to find previous tokens; null for a member of an earlier version
+ * @param previousTokens gives each node its way to find previous tokens; null for a member that tells none
  */
 record SimOptions(
         boolean quorum,

@@ -103,7 +103,7 @@ class SimulationTest {
 
     @Tag("thorough")
     @Test
-    void a_previous_token_never_skips_the_term_of_a_member_of_an_earlier_version() {
+    void a_previous_token_never_skips_the_term_of_a_member_that_tells_none() {
         run(SimOptions.withQuorum()
                 .withPreviousTokens(random -> random.nextInt(3) == 0 ? null : new PreviousTokens(true, true)));
 

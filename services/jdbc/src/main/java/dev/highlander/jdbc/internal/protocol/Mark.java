@@ -26,7 +26,10 @@ final class Mark {
         }
     }
 
-    /** The number that a heartbeat writes after {@code freed} releases. Older nodes only look whether it has changed. */
+    /**
+     * The number that a heartbeat writes after {@code freed} releases. To see that the node lives, it is enough that the number has
+     * changed.
+     */
     long sign(long freed) {
         return isMarked ? freed : -1 - freed;
     }

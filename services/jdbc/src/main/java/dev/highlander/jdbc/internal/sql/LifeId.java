@@ -5,8 +5,8 @@ import java.util.UUID;
 
 /**
  * Makes the ids of lives. The table of nodes has no column for the namespace, so an id begins with a hash of it. Such an id is a
- * UUID of version 8, with 56 random bits. It ends with the mark of a node that knows reservations, where 0.3.0 and 0.4.0 have more
- * random bits. Nodes of 0.2.0 and earlier use version 4.
+ * UUID of version 8, with 56 random bits. It ends with the mark of a node that knows reservations. The id of an unmarked node has more
+ * random bits there, or is a UUID of version 4, which names no namespace.
  */
 public final class LifeId {
     private static final int HASH = 8;
@@ -33,8 +33,8 @@ public final class LifeId {
     }
 
     /**
-     * Whether this life clears the holder of its keys when it leaves in an orderly stop. Nodes of 0.3.0 and earlier may only delete the
-     * row, and their ids never have this variant.
+     * Whether this life clears the holder of its keys when it leaves in an orderly stop. A life whose id has another variant may only
+     * delete its row.
      */
     static boolean releasesItsKeys(String life) {
         return life.startsWith("c", VARIANT);

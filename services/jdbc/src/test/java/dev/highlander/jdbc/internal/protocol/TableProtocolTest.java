@@ -539,7 +539,7 @@ final class TableProtocolTest {
     }
 
     private boolean isListed(Reply.NodeRow row) {
-        Reply read = new Reply.Unmarked(Map.of(row, "an older node"));
+        Reply read = new Reply.Unmarked(Map.of(row, "unmarked"));
         Action.Send sent = (Action.Send) protocol.on(new Event.Ask(new Request.ReadUnmarked(1)), new Moment(now, 0, 0))
                 .get(0);
         actions.clear();

@@ -133,7 +133,7 @@ final class OptionalTablesTest {
         try (Connection connection = DriverManager.getConnection(url);
                 Statement administrator = connection.createStatement()) {
             TablesTest.incarnation(TablesTest.open(connection));
-            administrator.execute("drop table highlander_announcement"); // as in the tables of 0.2.0
+            administrator.execute("drop table highlander_announcement");
             administrator.execute("create user anna " + password);
             for (String table : List.of("node", "key", "server")) {
                 administrator.execute("grant select, insert, update, delete on highlander_" + table + " to anna");

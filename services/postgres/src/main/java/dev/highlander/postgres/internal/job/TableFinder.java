@@ -139,7 +139,7 @@ final class TableFinder {
         return Optional.empty();
     }
 
-    /** The table is used anyway, because nodes of 0.4.0 use it, and all nodes must agree. */
+    /** The table is used anyway, because other nodes may use it already, and all nodes must agree. */
     private void warnOfStranger(Connection connection, TableAccess access) throws SQLException {
         String owner = Query.one(connection, STRANGER, access.oid(), pool.role());
         if (owner != null) {

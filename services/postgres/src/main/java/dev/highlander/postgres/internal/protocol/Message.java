@@ -22,7 +22,7 @@ public sealed interface Message {
             long leaseMillis,
             @Nullable Announcement by,
             boolean beats) implements Message {
-        /** The word of a term that announces. Earlier versions ignore it. */
+        /** The word of a term that announces. A reader may ignore it. */
         static final String BEATS = "beats";
         /** The word before the node, if the first process is its guard. */
         static final String GUARDS = "guards";

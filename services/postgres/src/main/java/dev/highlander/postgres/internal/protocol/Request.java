@@ -41,7 +41,7 @@ public sealed interface Request {
             return locksOf(terms);
         }
 
-        /** The words of the message after the token. A guard's node comes last, where versions up to 0.3.0 ignore it. */
+        /** The words of the message after the token. A guard's node comes last, where a reader that does not expect it ignores it. */
         public String words(Lease lease) {
             StringBuilder words = new StringBuilder().append(lease.length().toMillis());
             if (by != null) {

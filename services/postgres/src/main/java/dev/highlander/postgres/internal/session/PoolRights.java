@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * Uses the role and the search path of the application's pool for two purposes: to create a missing table, and to reach a table on
  * which the login has fewer rights. All other statements keep the login's rights.
  *
- * <p>Nodes of 0.4.0 and commands know only the login. So the login gets the rights on each new table, and a table that the login can
- * use is always chosen as it would be without a pool.
+ * <p>Nodes with a URL and commands know only the login. So the login gets the rights on each new table, and a table that the login can use
+ * is always chosen as it would be without a pool.
  */
 public final class PoolRights {
     public static final PoolRights NONE = new PoolRights(PoolSetup.NONE, Namespace.DEFAULT);

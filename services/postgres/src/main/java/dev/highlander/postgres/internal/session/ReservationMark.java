@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a run from relying on a reservation that another node would not read. That node could be of an older version, or lack the rights on
+ * Keeps a run from relying on a reservation that another node would not read. That node could know no reservations, or lack the rights on
  * the table, and it would start a second copy during an outage. Rules 7 and 8 and "Marks on Postgres" in {@code proof/spec/reservation.md}
  * specify this.
  *

@@ -135,7 +135,7 @@ public enum SideTables {
                 : new TableAccess(own.table(), own.role(), 0, false, false, false, true);
     }
 
-    /** Finds this table. Creates a missing one if this role may, because earlier versions create only the ledger. */
+    /** Finds this table. Creates a missing one if this role may, because a stored ledger may have no tables beside it. */
     public TableAccess created(Connection connection, LedgerTable ledger, PoolRights pool, long lockMillis)
             throws SQLException {
         TableAccess access = access(connection, ledger.schema(), pool);

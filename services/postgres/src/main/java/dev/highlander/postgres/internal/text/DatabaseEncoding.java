@@ -65,7 +65,10 @@ public record DatabaseEncoding(boolean plain) {
         return ASCII.read(session);
     }
 
-    /** Whether the name of a session may lack a part of the node's name. Version 0.1.0 lets the server cut off the end. */
+    /**
+     * Whether the name of a session may lack a part of the node's name. The server cuts off the end of a name that its client has not
+     * shortened.
+     */
     public static boolean mayBeShortened(String session) {
         return WITH_GAP.matcher(session).matches()
                 || (session.length() == MAX_SESSION_NAME_LENGTH && session.contains("\\"));

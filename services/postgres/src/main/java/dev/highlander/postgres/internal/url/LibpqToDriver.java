@@ -258,8 +258,7 @@ final class LibpqToDriver {
             refuse("sslcrldir", "asks for a list of revoked certificates");
             Path revoked = settings.certificates("root.crl");
             if (!ofSystem && Files.exists(revoked)) {
-                // Only a warning: the user has not named this file for Highlander, and earlier versions run although
-                // the file exists.
+                // This is only a warning, because the user has not named this file for Highlander.
                 warnings.add(
                         new Problem(
                                 "REVOCATIONS",

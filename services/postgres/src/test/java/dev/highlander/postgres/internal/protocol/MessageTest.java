@@ -15,7 +15,7 @@ class MessageTest {
     private static final LockId PAIR = new LockId(-1, 7, true);
 
     @Test
-    void a_run_names_a_guard_where_earlier_versions_read_it_and_then_its_node() {
+    void a_run_names_its_guard_first_and_then_its_node() {
         String guard = "0".repeat(31) + "1 10.0.0.5:7000";
         String node = "0".repeat(31) + "2 10.0.0.5:7001";
         Announcement both = AnnouncementFormat.parseAsOne(guard + "," + node);

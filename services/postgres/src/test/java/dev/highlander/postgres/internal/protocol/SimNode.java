@@ -149,7 +149,7 @@ final class SimNode {
         if (options.takesBack()
                 && options.has("old")
                 && world.chances("old " + name, runs).chance(0.15)) {
-            talk.actLikeAnEarlierVersion();
+            talk.neverTakeKeysBack();
         }
         if (lifelines != null) {
             Announcement announcement = lifelines.listen(this, process);

@@ -20,8 +20,8 @@ import java.util.logging.Logger;
  * @param worst whether it is always the worst weather: see {@link #grim}
  * @param aim what all planned faults are; null for faults of all kinds at all moments
  * @param kept whether the nodes keep a ledger
- * @param announces whether most processes announce their checks. The others are quiet, as those of earlier versions are
- * @param takesBack whether the keys have names, so that most processes take them back. The others act like earlier versions
+ * @param announces whether most processes announce their checks. The others are quiet
+ * @param takesBack whether the keys have names, so that most processes take them back. The others stop in an outage
  * @param only all that goes wrong, by name; null for everything that chance comes up with
  */
 record SimOptions(

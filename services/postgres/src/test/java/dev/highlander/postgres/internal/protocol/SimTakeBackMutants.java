@@ -72,7 +72,7 @@ final class SimTakeBackMutants {
         }
     }
 
-    /** Standbys ignore {@code back}, as earlier versions do. Making way would hide the mistake. */
+    /** Standbys ignore {@code back}, because making way would hide the mistake. */
     private static PostgresProtocol anyCheck(Lease lease, LockId leaseLock, DoubleSupplier random) {
         return new PostgresProtocol(new AnyCheck(), lease, leaseLock, random) {
             @Override

@@ -123,7 +123,7 @@ final class SimTalk {
         names = who;
     }
 
-    void actLikeAnEarlierVersion() {
+    void neverTakeKeysBack() {
         isOld = true;
         conversation.stopOnOutage();
     }

@@ -146,7 +146,7 @@ final class TakeBackSimulationTest {
     }
 
     @Test
-    void the_child_stops_if_standbys_do_not_make_way_as_in_earlier_versions() {
+    void the_child_stops_if_standbys_do_not_make_way() {
         assertThat(goesOn(
                         REAL.protocol(SimBeatMutants.hearing(said -> said.startsWith("back") ? "" : said)),
                         Outage.STANDBY_FIRST::strike))

@@ -32,7 +32,7 @@ public record ParsedRecord(Item item, boolean isSealed, long seenAt) {
     static final String SEAL = "seal";
     /** Of a life: its latest texts. */
     static final String SAID = "said";
-    /** Of a life: its node obeys reservations. It is not sealed, because nodes of 0.4.0 must compute the same seal. */
+    /** Of a life: its node obeys reservations. It is not sealed, because a node that does not know it must compute the same seal. */
     static final String MARK = "obeys";
 
     static final String VISITOR = "visitor";

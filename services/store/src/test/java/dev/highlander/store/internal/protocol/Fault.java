@@ -39,7 +39,7 @@ enum Fault {
     RESTORE,
     /** The store refuses all requests for up to 0.7 leases, often twice in a row. It loses its records if {@link #DELETE_ALL} is on. */
     OUTAGE,
-    /** Some nodes never take a key back, like those of 0.3.0. */
+    /** Some nodes never take a key back. */
     STOP_ON_OUTAGE,
     DIFFERENT_LEASES,
     /** The keys are numbers, and each node has a namespace of its own. */

@@ -84,7 +84,7 @@ class OwnSchemaTest {
                 .isEmpty();
     }
 
-    /** The third node knows no default schema, like those of earlier versions. */
+    /** The third node knows no default schema. */
     @Test
     void nodes_with_different_default_schemas_or_none_share_one_table() {
         createSchema("billing", "invoices");

@@ -29,7 +29,7 @@ class AnnotationExpressionsTest {
     private final ApplicationContextRunner application = Fakes.granted().withPropertyValues("region=eu");
 
     @Test
-    void a_key_that_earlier_versions_took_as_text_is_refused_in_each_place() {
+    void a_key_with_text_before_its_expression_is_refused_in_each_place() {
         for (Class<?> bean : new Class<?>[] {OnSchedule.class, OnMethod.class, OnBean.class}) {
             application
                     .withUserConfiguration(bean)
@@ -47,7 +47,7 @@ class AnnotationExpressionsTest {
     }
 
     @Test
-    void a_backslash_keeps_the_key_of_earlier_versions() {
+    void a_backslash_keeps_an_expression_as_text() {
         found(
                 withKey("report-\\" + REGION),
                 singleton -> assertThat(singleton.key()).hasToString("report-" + REGION));

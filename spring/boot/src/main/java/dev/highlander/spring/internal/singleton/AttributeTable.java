@@ -19,7 +19,7 @@ record AttributeTable(AttributeValues values) {
         APPLIES,
         /** It applies, and may differ among scheduled methods that share a key. */
         PER_JOB,
-        /** It has no effect, but a released version starts with it. */
+        /** It has no effect, but the application starts with it. */
         WARNING,
         REFUSED
     }

@@ -27,8 +27,8 @@ record AttributeValues(ConfigurableListableBeanFactory beans) {
     private static final Pattern UNESCAPED_EXPRESSION = Pattern.compile("(?<!\\\\)#\\{");
 
     /**
-     * Evaluates a key only if it begins with an expression, because no earlier version starts with such a key. Versions up to
-     * 0.2.0 take a later expression as text. Their instances would hold another key, and run a second copy.
+     * Evaluates a key only if it begins with an expression. A key with a later expression may be in use as plain text, so an instance that
+     * evaluated it would hold another key, and run a second copy.
      *
      * @throws SetupException if the key has a later expression, or a placeholder without a value
      */

@@ -34,7 +34,7 @@ final class SingletonProblems {
     static SetupException expressionInKey(String origin, String key) {
         return new SetupException(
                 origin + " has the key \"" + key
-                        + "\", with an expression that is not at the start of the key. Highlander 0.2.0 takes that"
+                        + "\", with an expression that is not at the start of the key. Other instances may take that"
                         + " expression as text, so evaluating it would give another key, and a rolling deployment would run two copies.",
                 "Use a ${placeholder}, or begin the key with the expression, as in #{'report-' + @settings.region}. Stop all"
                         + " instances with the old key before you start one with the new key. To keep the old key, which is the"
