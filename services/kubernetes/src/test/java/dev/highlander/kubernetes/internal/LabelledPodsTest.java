@@ -61,7 +61,7 @@ class LabelledPodsTest extends Scene {
 
     /** The annotation is stored data, so never change this sample. */
     @Test
-    void a_label_that_an_earlier_version_has_set_is_removed() {
+    void a_label_whose_annotation_has_the_stored_format_is_removed() {
         allow("a", "killed");
         administer("PATCH", pods + "/killed", """
                 {"metadata":{"labels":{"example.com/runs":"yes"},
