@@ -29,6 +29,7 @@ class DependenciesPageTest {
             entry("jgroups-kubernetes", "JGroups' discovery"),
             entry("mariadb-java-client", "MariaDB's driver"),
             entry("mysql-connector-j", "MySQL's driver"),
+            entry("mysql-connector-java", "MySQL's driver"),
             entry("palantirJavaFormat", "palantir-java-format"),
             entry("pitest-junit5", "PIT"),
             entry("pitest", "PIT"),
