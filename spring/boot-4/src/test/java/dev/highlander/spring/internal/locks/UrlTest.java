@@ -117,19 +117,29 @@ class UrlTest {
 
     @Test
     @Tag("thorough")
-    void postgres_stores_records_of_jobs_unless_the_property_is_false() {
+    void postgres_stores_records_of_jobs_unless_the_property_is_false() throws SQLException {
         PostgresServer server = PostgresServer.shared(18);
-        String url = server.url(server.newDatabase());
+        String database = server.newDatabase();
+        String url = server.url(database);
         String property = "highlander.postgres.job-records=true";
 
         application(url, "highlander.postgres.job-records=false")
                 .run(context -> assertThat(
                                 context.getBean(Locks.class).jobRecords().absence())
-                        .hasValueSatisfying(why -> assertThat(why.remedy()).contains(property)));
+                        .hasValueSatisfying(why -> assertThat(why.what()).contains("job-records=false")));
         application(url)
                 .run(context -> assertThat(
                                 context.getBean(Locks.class).jobRecords().absence())
                         .isEmpty());
+
+        try (Connection connection = server.connect(database);
+                Statement statement = connection.createStatement()) {
+            statement.execute("drop table highlander_jobs; alter database " + database + " connection limit 99");
+        }
+        application(url)
+                .run(context -> assertThat(
+                                context.getBean(Locks.class).jobRecords().absence())
+                        .hasValueSatisfying(why -> assertThat(why.remedy()).contains(property)));
     }
 
     /** A node that may announce keeps two spare locks, which it takes with its first check. */
