@@ -77,18 +77,23 @@ class ReleasedDumpsIT {
         "0.1.0, LEDGER, 4294968170",
         "0.2.0, LEDGER, 4294968148",
         "0.3.0, LEDGER, 4294968160",
-        "0.2.0, TABLES, 1577836907938",
-        "0.3.0, TABLES, 1577836897542"
+        "0.2.0, TABLES, 15778369079380",
+        "0.3.0, TABLES, 15778368975420"
     })
     void tokens_go_on_rising(String release, Service service, long stored) throws Exception {
-        try (Database database = restore(release);
-                Highlander node = connect(service, database, "node-c")) {
-            CompletableFuture<Term> next = new CompletableFuture<>();
+        try (Database database = restore(release)) {
+            if (service == Service.TABLES) {
+                // These tokens follow the clock, so only a token from the future shows that the row is read.
+                database.execute("update highlander_key set token = token * 10");
+            }
+            try (Highlander node = connect(service, database, "node-c")) {
+                CompletableFuture<Term> next = new CompletableFuture<>();
 
-            node.run(RELAY, next::complete);
+                node.run(RELAY, next::complete);
 
-            assertThat(next).succeedsWithin(TIMEOUT);
-            assertThat(next.get().token()).isGreaterThan(stored);
+                assertThat(next).succeedsWithin(TIMEOUT);
+                assertThat(next.get().token()).isGreaterThan(stored);
+            }
         }
     }
 
