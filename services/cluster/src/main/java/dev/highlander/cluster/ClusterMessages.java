@@ -55,9 +55,8 @@ public final class ClusterMessages {
 
     <T> T carryFor(Visit<T> visit) {
         if (ask(List.of()).isEmpty()) { // after an answer, the member keeps texts for this visitor
-            throw new UnavailableException(
-                    "No member of the cluster " + format.cluster()
-                            + " answers a request. Use the same peers, cluster name and secret as its nodes.");
+            throw new UnavailableException("No member of the cluster " + format.cluster()
+                    + " answers a request. Use the same peers, cluster name and secret as its nodes.");
         }
         Thread carrier = Daemons.thread("highlander-messages", this::carry);
         carrier.start();
