@@ -286,6 +286,28 @@ class ArchiveIT {
     }
 
     @Test
+    void a_pipe_does_not_wait_for_the_class_archive() throws Exception {
+        forget();
+        Path jdk = packaged.directory().resolve("jdk");
+        Path making = packaged.directory().resolve("making");
+        String untilRemoved = ": >'%s'; while [ -e '%s' ]; do sleep 1; done".formatted(making, making);
+        script(jdk.resolve("bin/java"), "case $* in *prepare) " + untilRemoved + ";; *) echo answer;; esac");
+        Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"17.0.2\"\n");
+
+        Ended ended = packaged.with("HIGHLANDER_JAVA_HOME", jdk.toString())
+                .run(
+                        List.of(
+                                "sh",
+                                "-c",
+                                "\"$0\" --version | cat",
+                                packaged.launcher().toString()),
+                        "");
+
+        assertThat(ended.out()).isEqualTo("answer\n");
+        await().atMost(Duration.ofMinutes(1)).until(() -> Files.exists(making));
+    }
+
+    @Test
     void works_through_symbolic_links() throws Exception {
         Path bin = Files.createDirectory(packaged.directory().resolve("bin"));
         Files.createSymbolicLink(bin.resolve("absolute"), packaged.launcher());
