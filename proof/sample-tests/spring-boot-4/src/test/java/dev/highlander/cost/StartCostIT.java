@@ -15,10 +15,9 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Prints the processor time that all threads of a new JVM use to start the {@link Shop}: without a lock, with ShedLock and with the
@@ -35,11 +34,18 @@ class StartCostIT {
     private static final String OF_TESTS =
             "(highlander(?!-sample)|junit|assertj|awaitility|hamcrest|byte-buddy|h2|spring(-boot)?-test)-.*jar";
 
-    @ParameterizedTest
-    @ValueSource(ints = {1, 300})
-    void an_application_starts_without_a_lock_with_shedlock_and_with_the_starter(int services, @TempDir Path folder)
-            throws Exception {
-        Services.compile(services, folder);
+    @Test
+    void with_one_service(@TempDir Path classes) throws Exception {
+        compare(1, classes);
+    }
+
+    @Test
+    void with_300_services(@TempDir Path classes) throws Exception {
+        compare(300, classes);
+    }
+
+    private static void compare(int services, Path classes) throws Exception {
+        Services.compile(services, classes);
         Variant plain = new Variant("no lock", List.of());
         List<Variant> variants = new ArrayList<>(List.of(
                 plain,
@@ -53,7 +59,7 @@ class StartCostIT {
             List<Variant> order = new ArrayList<>(variants);
             for (int round = 0; round < Integer.getInteger("starts", 10); round++) {
                 for (Variant variant : order) {
-                    variant.start(server.url(server.newDatabase()), folder);
+                    variant.start(server.url(server.newDatabase()), classes);
                 }
                 Collections.rotate(order, 1);
             }
