@@ -56,9 +56,10 @@ public final class PropertyNameCheck implements BeanFactoryPostProcessor {
         unknown().forEach((name, nearest) -> {
             if (nearest.equals(NAMESPACE) && isCloseMiss(name.substring(PREFIX.length()))) {
                 throw new SetupException(
-                        name + " is not " + NAMESPACE
-                                + ", so this instance would not exclude the instances that have that namespace.",
-                        "Correct it. If other instances already run with this spelling, stop them first, or two copies will run.");
+                        name
+                                + " is misspelt, so this instance would not exclude the instances that have that namespace.",
+                        "Write " + NAMESPACE
+                                + ". If other instances already run with the wrong name, stop them first, or two copies will run.");
             }
         });
     }
