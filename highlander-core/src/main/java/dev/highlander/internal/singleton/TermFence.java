@@ -137,6 +137,9 @@ public final class TermFence {
 
     /** Says why this term must neither mark nor clear, in a clause that can follow "because". */
     public Optional<String> whyOff() {
+        if (marks != null) { // each borrow asks, and the answer never changes
+            return Optional.empty();
+        }
         if (locks instanceof LocalLocks) {
             return Optional.of("lock files allow a second copy on another machine");
         }
