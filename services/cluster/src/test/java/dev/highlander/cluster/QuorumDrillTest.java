@@ -131,12 +131,15 @@ class QuorumDrillTest {
     private void ended(int index, long at) {
         Node node = nodes.get(index);
         if (node.killed && node.workingSince > 0) {
-            stopped(index, at); // It got the key just before it was killed.
+            stopped(index, at);
         }
         assertThat(node.workingSince).as("a node that ended by itself").isZero();
     }
 
     private void stopped(int index, long at) {
+        assertThat(nodes.get(index).workingSince)
+                .as("the start of a term that ends. The nodes said: %s", heard)
+                .isPositive();
         works.add(new Work(index, nodes.get(index).workingSince, at));
         nodes.get(index).workingSince = 0;
     }
@@ -162,8 +165,8 @@ class QuorumDrillTest {
         long at = now();
         switch (fault) {
             case KILL -> {
+                node.killed = true; // its term may have ended already, in a line that is still unread
                 node.process.signal("KILL");
-                stopped(hit, now());
             }
             case FREEZE -> node.process.signal("STOP");
             case CUT -> network.cutOff(hit);
@@ -204,7 +207,7 @@ class QuorumDrillTest {
 
         report();
         assertThat(works).hasSizeGreaterThanOrEqualTo(faults.size());
-        assertThat(worstOverlap()).as("microseconds").isZero();
+        assertThat(worstOverlap()).as("microseconds. The nodes said: %s", heard).isZero();
     }
 
     @Test
