@@ -100,7 +100,10 @@ final class DeafRelay implements AutoCloseable {
         dropped.get(2, TimeUnit.MINUTES);
     }
 
-    /** Call this when the client has closed its socket. With TLS, a reset follows an ordinary end, so only a write shows it. */
+    /**
+     * Call this when the client's call has ended, because the kernel closes a socket only once no thread reads it. With TLS, a reset
+     * follows an ordinary end, so only a write shows it.
+     */
     Close awaitClose() throws Exception {
         Close close = closed.get(2, TimeUnit.MINUTES);
         try {

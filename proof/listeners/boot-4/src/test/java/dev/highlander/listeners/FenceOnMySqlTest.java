@@ -282,8 +282,8 @@ class FenceOnMySqlTest extends FenceFixture {
         relay.awaitDroppedRequest();
         old.locks.lose(old.term.key(), Loss.CONFLICT);
 
-        assertThat(relay.awaitClose()).isEqualTo(DeafRelay.Close.ORDINARY);
         assertThatThrownBy(() -> call.get(2, TimeUnit.MINUTES)).hasCauseInstanceOf(SQLException.class);
+        assertThat(relay.awaitClose()).isEqualTo(DeafRelay.Close.ORDINARY);
     }
 
     /** The build copies these jars. The other tests use the newest versions. */
@@ -308,8 +308,8 @@ class FenceOnMySqlTest extends FenceFixture {
             connection.abort(Runnable::run);
         }
 
-        assertThat(relay.awaitClose()).isEqualTo(DeafRelay.Close.RESET);
         assertThatThrownBy(() -> call.get(2, TimeUnit.MINUTES)).hasCauseInstanceOf(SQLException.class);
+        assertThat(relay.awaitClose()).isEqualTo(DeafRelay.Close.RESET);
     }
 
     private static Driver oldDriver(String jar, String type) throws Exception {
