@@ -23,19 +23,23 @@ jobs:
     env:
       LANG: C.UTF-8
     steps:
-      - name: Install Git and a JDK
+      - name: Install Git and basic tools
         run: |
           apt-get update -q
-          apt-get install -y -q --no-install-recommends bzip2 ca-certificates curl git openjdk-17-jdk-headless procps unzip
+          apt-get install -y -q --no-install-recommends bzip2 ca-certificates curl git procps unzip
           git config --system --add safe.directory '*'
       - uses: actions/checkout@v5
         with:
           # The tests build the previous release from the history.
           fetch-depth: 0
           persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
       - uses: actions/setup-node@v5
         with:
-          node-version: 22
+          node-version: 26
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
@@ -53,7 +57,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
       - name: Rehearse a release
         run: .ci/bundle

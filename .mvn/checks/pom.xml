@@ -36,11 +36,11 @@
     <!-- A fixed time makes the build reproducible. Raise it with each release. -->
     <project.build.outputTimestamp>2026-12-28T00:00:00Z</project.build.outputTimestamp>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
 
     <!-- Each is one argument of javac. Error Prone and NullAway are slow, so they run only with -Pthorough. -->
-    <!-- InlineMeSuggester asks each deprecated method for an annotation from a library that no module has. -->
-    <errorprone.all>-Xplugin:ErrorProne -Xep:InlineMeSuggester:OFF -XepExcludedPaths:.*/generated-sources/.* -XepOpt:NullAway:AnnotatedPackages=dev.highlander</errorprone.all>
+    <!-- A switch over types is linked at its first use, which would slow down a takeover, so IfChainToSwitch is off. -->
+    <errorprone.all>-Xplugin:ErrorProne -Xep:IfChainToSwitch:OFF -XepExcludedPaths:.*/generated-sources/.* -XepOpt:NullAway:AnnotatedPackages=dev.highlander</errorprone.all>
     <errorprone.null>-Xep:NullAway:ERROR -Xep:RequireExplicitNullMarking:ERROR</errorprone.null>
     <errorprone.main>${errorprone.none}</errorprone.main>
     <errorprone.test>${errorprone.none}</errorprone.test>
@@ -71,11 +71,11 @@
         </plugin>
         <plugin>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-site-plugin</artifactId>
-          <version>3.21.0</version>
+          <version>3.22.0</version>
         </plugin>
       </plugins>
     </pluginManagement>
@@ -83,7 +83,7 @@
     <plugins>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.7.0</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>enforce</id>
@@ -91,11 +91,11 @@
             <configuration>
               <rules>
                 <requireMavenVersion>
-                  <version>[3.9,)</version>
-                  <message>Maven 3.9 or newer is needed: use ./mvnw, which brings it.</message>
+                  <version>[3.10,)</version>
+                  <message>Maven 3.10 or newer is needed: use ./mvnw, which brings it.</message>
                 </requireMavenVersion>
                 <requireJavaVersion>
-                  <version>[17,)</version>
+                  <version>[25,)</version>
                 </requireJavaVersion>
                 <requirePluginVersions />
                 <banDuplicatePomDependencyVersions />
@@ -125,7 +125,7 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
+        <version>3.12.0</version>
         <configuration>
           <lineEndings>UNIX</lineEndings>
           <ratchetFrom>${spotless.since}</ratchetFrom>
@@ -171,12 +171,12 @@
             <path>
               <groupId>com.google.errorprone</groupId>
               <artifactId>error_prone_core</artifactId>
-              <version>2.42.0</version>
+              <version>2.54.0</version>
             </path>
             <path>
               <groupId>com.uber.nullaway</groupId>
               <artifactId>nullaway</artifactId>
-              <version>0.14.3</version>
+              <version>0.14.4</version>
             </path>
           </annotationProcessorPaths>
         </configuration>
@@ -283,7 +283,7 @@
               <dependency>
                 <groupId>org.codehaus.mojo</groupId>
                 <artifactId>extra-enforcer-rules</artifactId>
-                <version>1.12.1</version>
+                <version>1.14.0</version>
               </dependency>
             </dependencies>
             <executions>

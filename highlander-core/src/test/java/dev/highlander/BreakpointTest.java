@@ -43,7 +43,7 @@ class BreakpointTest {
             claimant.lost(hold, Loss.DISCONNECTED);
 
             // A halt would come 50 ms after the loss.
-            boolean unused = new Semaphore(0).tryAcquire(args.length == 0 ? 3 : 60, TimeUnit.SECONDS);
+            boolean _ = new Semaphore(0).tryAcquire(args.length == 0 ? 3 : 60, TimeUnit.SECONDS);
             Runtime.getRuntime().halt(0);
         }
     }

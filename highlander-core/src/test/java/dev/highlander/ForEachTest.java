@@ -4,7 +4,6 @@ import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Subscription;
@@ -68,18 +67,13 @@ class ForEachTest {
         BLOCKING
     }
 
-    private Executor executor(Kind kind) throws ReflectiveOperationException {
+    private Executor executor(Kind kind) {
         return switch (kind) {
             case FIXED -> fixed(4);
             case SINGLE -> fixed(1);
             case CACHED -> closedLater(Executors.newCachedThreadPool());
             case FORK_JOIN -> closedLater(new ForkJoinPool(4));
-            case VIRTUAL -> {
-                assumeTrue(Runtime.version().feature() >= 21, "virtual threads need Java 21");
-                yield closedLater((ExecutorService) Executors.class
-                        .getMethod("newVirtualThreadPerTaskExecutor")
-                        .invoke(null));
-            }
+            case VIRTUAL -> closedLater(Executors.newVirtualThreadPerTaskExecutor());
             case DIRECT -> Runnable::run;
             case FULL_AND_REFUSING -> pool(2, new ArrayBlockingQueue<>(1), new ThreadPoolExecutor.AbortPolicy());
             case FULL_AND_RUNNING_ON_CALLER ->
@@ -415,7 +409,7 @@ class ForEachTest {
         closePools();
         ExecutorService emptied = fixed(1);
         CountDownLatch offered = new CountDownLatch(1);
-        var unused = emptied.submit(() -> new CountDownLatch(1).await(1, MINUTES));
+        var _ = emptied.submit(() -> new CountDownLatch(1).await(1, MINUTES));
         Executor watched = task -> {
             emptied.execute(task);
             offered.countDown();

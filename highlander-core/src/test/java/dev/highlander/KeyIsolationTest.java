@@ -117,7 +117,7 @@ class KeyIsolationTest {
     @Test
     void no_stop_is_held_up_by_what_depends_on_the_end_of_a_singleton() throws Exception {
         Singleton first = highlander.start(ChildSpec.task("done", () -> {}).restart(Restart.NEVER));
-        var unused = first.closed().thenRun(this::stickUntilLetGo);
+        var _ = first.closed().thenRun(this::stickUntilLetGo);
         locks.grantTo(locks.nextClaim());
 
         assertThatTheOtherIsStoppedWhenItsKeyIsLost();

@@ -82,7 +82,7 @@ class LateStartTest {
 
     private static void await(Singleton singleton, State state) throws InterruptedException {
         BlockingQueue<State> seen = new LinkedBlockingQueue<>();
-        var unused = singleton.listen(transition -> seen.add(transition.to()));
+        var _ = singleton.listen(transition -> seen.add(transition.to()));
         while (singleton.state() != state) {
             assertThat(seen.poll(120, SECONDS)).isNotNull();
         }

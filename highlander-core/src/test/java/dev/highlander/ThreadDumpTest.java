@@ -2,7 +2,6 @@ package dev.highlander;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.highlander.ScriptedLocks.ScriptedHold;
 import dev.highlander.internal.singleton.JvmHalt;
@@ -20,7 +19,6 @@ import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.logging.LogManager;
@@ -48,24 +46,18 @@ class ThreadDumpTest {
             if (args[0].equals("starved")) {
                 child = ChildSpec.task("relay", Application::waitForPartner);
             }
-            highlander.start(args[1].equals("virtual") ? child.threads(virtualThreads()) : child);
+            highlander.start(
+                    args[1].equals("virtual") ? child.threads(Thread.ofVirtual().factory()) : child);
             Claimant claimant = locks.nextClaim();
             ScriptedHold hold = locks.grantTo(claimant);
             BEGAN.acquire();
             if (args[0].equals("starved")) {
-                virtualThreads().newThread(Application::occupyCarrier).start();
+                Thread.startVirtualThread(Application::occupyCarrier);
                 BEGAN.acquire();
             }
             hold.deadBy = Time.system().nanos() + (args[0].equals("starved") ? 3_000_000_000L : 0);
             claimant.lost(hold, Loss.DISCONNECTED);
             Thread.currentThread().join();
-        }
-
-        private static ThreadFactory virtualThreads() throws ReflectiveOperationException {
-            Object builder = Thread.class.getMethod("ofVirtual").invoke(null);
-            return (ThreadFactory) Class.forName("java.lang.Thread$Builder")
-                    .getMethod("factory")
-                    .invoke(builder);
         }
 
         private static void occupyCarrier() {
@@ -92,9 +84,6 @@ class ThreadDumpTest {
     @ParameterizedTest
     @CsvSource({"tree, platform", "job, platform", "tree, virtual", "job, virtual", "starved, virtual"})
     void the_stuck_thread_comes_first_and_the_others_follow(String child, String threads) throws Exception {
-        assumeTrue(
-                threads.equals("platform") || Runtime.version().feature() >= 21,
-                "There are no virtual threads before Java 21.");
         List<String> command = new ArrayList<>(ShutdownOfTheJvmTest.java(Application.class));
         command.addAll(List.of(child, threads));
         Process jvm = new ProcessBuilder(command).start();

@@ -85,7 +85,7 @@ class UndeployedApplicationTest {
         private Container() {}
 
         public static void main(String[] args) throws Exception {
-            var unused = java.util.logging.Logger.getLogger("").getHandlers(); // its shutdown hook is the container's
+            var _ = java.util.logging.Logger.getLogger("").getHandlers(); // its shutdown hook is the container's
             WeakReference<ClassLoader> undeployed = deploy(Path.of(args[0]));
             long end = System.nanoTime() + SECONDS.toNanos(30);
             while (undeployed.get() != null && System.nanoTime() < end) {

@@ -89,7 +89,7 @@ class MovingASingletonTest extends NodesOfOneMachine {
         Singleton other = nodes.get(0).start(ChildSpec.service("other", () -> () -> {}));
         assertThat(other.awaitRunning(TIMEOUT)).isTrue();
 
-        Receipt unused = done(() -> c.request(Request.resume("relay")));
+        Receipt _ = done(() -> c.request(Request.resume("relay")));
         assertThat(a.awaitRunning(TIMEOUT)).isTrue();
     }
 
@@ -101,7 +101,7 @@ class MovingASingletonTest extends NodesOfOneMachine {
         Messages messages = opened.get(0).messages().orElseThrow();
         String pause = RequestText.of("standstill key relay 1 passing anna");
         BlockingQueue<String> heard = new LinkedBlockingQueue<>();
-        Subscription unused = messages.listen(heard::add);
+        Subscription _ = messages.listen(heard::add);
 
         for (String text : List.of(pause, RequestText.of("go key relay 2 anna"), pause, "who relay")) {
             messages.send(text);
@@ -135,7 +135,7 @@ class MovingASingletonTest extends NodesOfOneMachine {
         assertThat(relay.awaitRunning(TIMEOUT)).isTrue();
         Messages messages = opened.get(0).messages().orElseThrow();
         CountDownLatch handled = new CountDownLatch(1);
-        Subscription unused = messages.listen(text -> {
+        Subscription _ = messages.listen(text -> {
             if (text.contains("here 9 ")) {
                 handled.countDown();
             }

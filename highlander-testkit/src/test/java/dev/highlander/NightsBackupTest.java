@@ -75,7 +75,7 @@ class NightsBackupTest {
     }
 
     private void standBy(UnaryOperator<JobSpec> settings) {
-        var unused = highlander.start(highlander.jobs(
+        var _ = highlander.start(highlander.jobs(
                 "backup", settings.apply(JobSpec.of("backup", Schedule.cron("0 */2 * * *"), new Backup()))));
         time.runUntil(() -> locks.waiting(KEY) == 1);
     }

@@ -158,7 +158,7 @@ class RestartsOfASingletonTest {
         @Test
         void one_that_is_being_closed_is_not_restarted() {
             Singleton singleton = stage.run(puppets.spec());
-            var unused = stage.closing(singleton);
+            var _ = stage.closing(singleton);
             stage.until(singleton, State.STOPPING);
             fail(1);
             assertThat(puppets.all).hasSize(1);

@@ -200,7 +200,7 @@ class SingletonsInTheirJvmTest {
 
     /** Asks for it, and waits until that has been heard. */
     private void close(Singleton singleton) {
-        var unused = stage.closing(singleton);
+        var _ = stage.closing(singleton);
         stage.time.runUntil(() -> singleton.state() == State.CLOSED || singleton.state() == State.STOPPING);
         stage.time.runUntilIdle();
     }
@@ -215,7 +215,7 @@ class SingletonsInTheirJvmTest {
         clock.runUntil(report::isRunning);
         List<Object> listed = new ArrayList<>();
         // The end is the first moment at which other code can run, and later actions on it run earlier.
-        var unused = report.runner().ended().thenRun(() -> {
+        var _ = report.runner().ended().thenRun(() -> {
             listed.addAll(node.jobs());
             listed.addAll(node.singletons());
             Highlander.find("listed").ifPresent(listed::add);

@@ -41,7 +41,7 @@ class StoppingASingletonTest {
     void a_hook_runs_with_the_reason_before_the_child_is_interrupted() throws Exception {
         Map<StopReason, BiConsumer<Stage, Singleton>> causes = new LinkedHashMap<>();
         causes.put(StopReason.SHUTDOWN, (stage, singleton) -> {
-            var unused = stage.closing(singleton);
+            var _ = stage.closing(singleton);
         });
         causes.put(StopReason.LOST, (stage, singleton) -> stage.hold().lose(Loss.DISCONNECTED));
         causes.put(StopReason.CONFLICT, (stage, singleton) -> stage.hold().lose(Loss.CONFLICT));
@@ -548,7 +548,7 @@ class StoppingASingletonTest {
     private Stage.Puppet stopped(Stage stage, Shutdown how) {
         Stage.Puppets puppets = stage.puppets();
         Singleton singleton = stage.run(puppets.spec().shutdown(how));
-        var unused = stage.closing(singleton);
+        var _ = stage.closing(singleton);
         stage.until(singleton, State.STOPPING);
         return puppets.last();
     }

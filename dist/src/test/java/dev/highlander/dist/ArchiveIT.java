@@ -251,7 +251,7 @@ class ArchiveIT {
         Path nowhere = Files.createDirectory(packaged.directory().resolve("no jdk"));
         Ended ended = packaged.with("HIGHLANDER_JAVA_HOME", nowhere.toString()).run("--version");
         assertThat(ended.status()).isEqualTo(69);
-        assertThat(ended.err()).contains("HIGHLANDER_JAVA_HOME, " + nowhere, "17");
+        assertThat(ended.err()).contains("HIGHLANDER_JAVA_HOME, " + nowhere, "25");
 
         // The tools, but no Java.
         Path tools = Files.createDirectory(packaged.directory().resolve("tools"));
@@ -271,13 +271,13 @@ class ArchiveIT {
         Path jdk = packaged.directory().resolve("old jdk");
         script(jdk.resolve("bin/java"), "echo 'openjdk version \"11.0.2\" 2019-01-15' >&2");
         packaged.with("HIGHLANDER_JAVA_HOME", jdk.toString());
-        for (String told : List.of("", "JAVA_VERSION=\"1.8.0_292\"\n", "JAVA_VERSION=\"16.0.2\"\n")) {
+        for (String told : List.of("", "JAVA_VERSION=\"1.8.0_292\"\n", "JAVA_VERSION=\"17.0.2\"\n")) {
             if (!told.isEmpty()) {
                 Files.writeString(jdk.resolve("release"), "IMPLEMENTOR=\"x\"\n" + told);
             }
             Ended ended = packaged.run("--version");
             assertThat(ended.status()).isEqualTo(69);
-            assertThat(ended.err()).contains(jdk + "/bin/java is version 1", "17");
+            assertThat(ended.err()).contains(jdk + "/bin/java is version 1", "25");
         }
         script(jdk.resolve("bin/java"), "exit 1");
         Files.delete(jdk.resolve("release"));
@@ -292,7 +292,7 @@ class ArchiveIT {
         Path making = packaged.directory().resolve("making");
         String untilRemoved = ": >'%s'; while [ -e '%s' ]; do sleep 1; done".formatted(making, making);
         script(jdk.resolve("bin/java"), "case $* in *prepare) " + untilRemoved + ";; *) echo answer;; esac");
-        Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"17.0.2\"\n");
+        Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"25.0.2\"\n");
 
         Ended ended = packaged.with("HIGHLANDER_JAVA_HOME", jdk.toString())
                 .run(

@@ -84,7 +84,7 @@ class MachineFactsIT {
         assertThat(ended.err()).contains("on-change", "LC_ALL");
     }
 
-    /** From Java 18 on, the default character set is UTF-8 in every locale. */
+    /** Java's default character set is UTF-8 in every locale. */
     @Test
     void an_awaited_line_may_have_a_character_that_the_locale_lacks() throws Exception {
         machine.write("/etc/ready", "rw-------", "ready-when=line:€\n");

@@ -138,7 +138,7 @@ final class AgentCommand extends LockServiceCommand {
             return run(path, jobs, account);
         }
         Lease lease = how.lease().orElse(Lease.DEFAULT);
-        var unused = outlast.checked(lease);
+        var _ = outlast.checked(lease);
         JobFile.remoteWorkWarnings(jobs.jobs()).forEach(warning -> printToStderr("WARN", warning));
         out.print(NextTicks.describe(jobs, Instant.now()));
         return isTextOnly ? ExitStatus.OK : checkMachine(jobs, new Host(account, lease, environment));

@@ -184,7 +184,7 @@ final class ExplainCommand extends LockServiceCommand {
         for (int i = 0; i < QUESTIONS; i++) {
             long asked = System.nanoTime();
             try {
-                var unused = locks.holder(PROBE).toCompletableFuture().get(10, TimeUnit.SECONDS);
+                var _ = locks.holder(PROBE).toCompletableFuture().get(10, TimeUnit.SECONDS);
             } catch (ExecutionException | TimeoutException e) {
                 return null;
             }

@@ -118,7 +118,7 @@ final class ManPage {
         item("HIGHLANDER_KEY, HIGHLANDER_TOKEN, HIGHLANDER_NODE", "Highlander sets these variables for the command.");
         item(
                 "HIGHLANDER_JAVA_HOME",
-                "The Java to use, 17 or newer. Default: that of JAVA_HOME, or if that is older or missing, the one of the"
+                "The Java to use, 25 or newer. Default: that of JAVA_HOME, or if that is older or missing, the one of the"
                         + " PATH.");
         item("JAVA_HOME", "The Java to use if HIGHLANDER_JAVA_HOME is not set.");
         item(

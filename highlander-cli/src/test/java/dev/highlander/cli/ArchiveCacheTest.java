@@ -43,7 +43,7 @@ class ArchiveCacheTest {
                 -XX:ArchiveClassesAtExit=*) cat /proc/self/oom_score_adj >"${word#*=}" ;;
                 esac; done
                 """);
-        Files.writeString(temp.resolve("jdk/release"), "JAVA_VERSION=\"17.0.1\"\n");
+        Files.writeString(temp.resolve("jdk/release"), "JAVA_VERSION=\"25.0.1\"\n");
         for (Path program : List.of(launcher, java)) {
             Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwxr-xr-x"));
         }

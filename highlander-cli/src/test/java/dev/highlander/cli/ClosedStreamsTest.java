@@ -38,7 +38,7 @@ class ClosedStreamsTest {
                 streams=$(for fd in 0 1 2; do readlink "/proc/$$/fd/$fd" || echo closed; done)
                 echo "$streams" >"$STREAMS"
                 """);
-        Files.writeString(temp.resolve("jdk/release"), "JAVA_VERSION=\"17.0.1\"\n");
+        Files.writeString(temp.resolve("jdk/release"), "JAVA_VERSION=\"25.0.1\"\n");
     }
 
     private List<String> streams(String redirections) throws Exception {

@@ -65,7 +65,7 @@ class LauncherTest {
                 """);
         script(jdk.resolve("bin/java"), "for word; do printf '<%s>' \"$word\"; done; echo; cat");
         script(jdk.resolve("bin/javac"), "");
-        Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"17.0.1\"\n");
+        Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"25.0.1\"\n");
     }
 
     private static void script(Path file, String text) throws IOException {
@@ -241,7 +241,7 @@ class LauncherTest {
         assertThat(ended.status).isEqualTo(69);
         assertThat(ended.err)
                 .isEqualTo(
-                        "highlander: This Java has no compiler, and there is something to build. Install a JDK, 17 or"
+                        "highlander: This Java has no compiler, and there is something to build. Install a JDK, 25 or"
                                 + " newer, and set HIGHLANDER_JAVA_HOME to it.\n");
 
         Files.delete(jdk.resolve("bin/java"));
@@ -250,7 +250,7 @@ class LauncherTest {
         assertThat(ended.status).isEqualTo(69);
         assertThat(ended.err)
                 .isEqualTo("highlander: There is no Java in HIGHLANDER_JAVA_HOME, " + jdk
-                        + ". Install a JDK, 17 or newer, and set HIGHLANDER_JAVA_HOME to it.\n");
+                        + ". Install a JDK, 25 or newer, and set HIGHLANDER_JAVA_HOME to it.\n");
     }
 
     @Test
@@ -292,7 +292,7 @@ class LauncherTest {
     /** macOS has such a java in /usr/bin. */
     @Test
     void the_build_gets_the_jdk_behind_a_java_that_only_leads_to_it() throws Exception {
-        script(temp.resolve("usr/bin/java"), "echo '    java.home = " + jdk + "'; echo 'openjdk version \"17.0.1\"'");
+        script(temp.resolve("usr/bin/java"), "echo '    java.home = " + jdk + "'; echo 'openjdk version \"25.0.1\"'");
         script(temp.resolve("usr/bin/javac"), "");
         script(checkout.resolve("mvnw"), "echo \"$JAVA_HOME\" >>mvn.log");
         given.put("JAVA_HOME", "");
@@ -316,7 +316,7 @@ class LauncherTest {
         given.put("HIGHLANDER_JAVA_HOME", old.toString());
         assertThat(launch("status").err)
                 .isEqualTo("highlander: The Java at " + old.resolve("bin/java")
-                        + " is version 11.0.2, and 17 or newer is needed. Install a JDK, 17 or newer, and set"
+                        + " is version 11.0.2, and 25 or newer is needed. Install a JDK, 25 or newer, and set"
                         + " HIGHLANDER_JAVA_HOME to it.\n");
     }
 }

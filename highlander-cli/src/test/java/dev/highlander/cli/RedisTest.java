@@ -70,7 +70,7 @@ class RedisTest {
                 Highlander node = Highlander.connect(LockSettings.of(server.url())
                         .node(Node.named("web-1"))
                         .lease(Lease.of(Duration.ofSeconds(8))))) {
-            var unused = node.whenStuck(WhenStuck.REPORT).run("relay", term -> new CountDownLatch(1).await());
+            var _ = node.whenStuck(WhenStuck.REPORT).run("relay", term -> new CountDownLatch(1).await());
 
             await().atMost(Duration.ofSeconds(90))
                     .pollInterval(Duration.ofSeconds(2))

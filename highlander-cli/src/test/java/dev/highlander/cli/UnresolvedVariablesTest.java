@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class UnresolvedVariablesTest {
     private static List<String> warnings(Map<String, String> environment, String... words) {
         ByteArrayOutputStream err = new ByteArrayOutputStream();
-        var unused = new Cli(environment, System.out, new PrintStream(err, true, UTF_8)).parse(words);
+        var _ = new Cli(environment, System.out, new PrintStream(err, true, UTF_8)).parse(words);
         return err.toString(UTF_8).lines().toList();
     }
 

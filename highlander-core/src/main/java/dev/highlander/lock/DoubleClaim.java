@@ -40,7 +40,7 @@ final class DoubleClaim implements Claim, Claimant {
     @Override
     public void withdraw() {
         withdrawn = true;
-        var unused = claim.thenAccept(Claim::withdraw);
+        var _ = claim.thenAccept(Claim::withdraw);
         DoubleHold hold = present;
         if (hold != null) {
             hold.releaseUnlessTold();
@@ -211,7 +211,7 @@ final class DoubleClaim implements Claim, Claimant {
                 }
                 released = true;
             }
-            var unused = claim.thenAccept(Claim::withdraw);
+            var _ = claim.thenAccept(Claim::withdraw);
             if (told != null) {
                 how.accept(told);
             }

@@ -52,7 +52,7 @@ public final class NoteBoard implements Notes {
             throw new IllegalArgumentException(
                     "The id \"" + id + "\" is not a UUID in its usual form. Use UUID.toString().");
         }
-        var unused = checked(text);
+        var _ = checked(text);
     }
 
     private static String checked(String text) {

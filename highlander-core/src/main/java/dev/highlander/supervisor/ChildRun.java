@@ -216,7 +216,7 @@ public final class ChildRun {
             timers.at(soon, () -> time.fork(spec.id() + "-log", () -> logEnding(why)));
             timers.at(killAt, kill);
             timers.at(Time.plus(killAt, TIMEOUT_NANOS), () -> tell(() -> listener.broken(ignoredKill(why))));
-            var unused = ending.ended().whenComplete((exit, broken) -> timers.close());
+            var _ = ending.ended().whenComplete((exit, broken) -> timers.close());
         } catch (Throwable t) { // no thread is available that could kill the child later
             kill.run();
         }

@@ -30,7 +30,7 @@ final class OpenSupervisors {
                 }
             }
         }
-        var unused = runner.over().whenComplete((exit, broken) -> {
+        var _ = runner.over().whenComplete((exit, broken) -> {
             synchronized (OPEN) {
                 OPEN.remove(runner);
                 if (OPEN.isEmpty()) {

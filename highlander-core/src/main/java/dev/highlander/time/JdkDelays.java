@@ -22,7 +22,7 @@ final class JdkDelays {
     static void start() {
         CountDownLatch started = new CountDownLatch(1);
         CompletableFuture<String> trigger = new CompletableFuture<>();
-        var unused = trigger.thenRunAsync(
+        var _ = trigger.thenRunAsync(
                 started::countDown, CompletableFuture.delayedExecutor(0, TimeUnit.NANOSECONDS, Runnable::run));
         boolean interrupted = Thread.interrupted();
         try {

@@ -33,7 +33,7 @@ class LocalLocksBuilderTest {
     @Test
     void a_discarded_setting_still_has_no_effect_and_is_named_in_a_warning() throws Exception {
         LocalLocks.Builder builder = LocalLocks.builder().directory(directory);
-        var unused = builder.directory(directory.resolve("shared"));
+        var _ = builder.directory(directory.resolve("shared"));
 
         try (LocalLocks locks = builder.node(Node.named("a")).open()) {
             assertThat(locks.directory()).isEqualTo(directory.toRealPath());

@@ -154,7 +154,7 @@ abstract class JobsContract extends ContractBase {
         JobSpec marker = JobSpec.of("marker", Schedule.oncePerTerm(), run -> runs.add("started"));
 
         for (int i = 0; i < nodes.size(); i++) {
-            var unused = records(nodes.get(i));
+            var _ = records(nodes.get(i));
             Locks locks = at(midnight.plus(Duration.ofMinutes(minutesOfStarts.get(i))), nodes.get(i));
             List<String> seen = new ArrayList<>();
             try (Highlander node = Highlander.with(locks).withoutShutdownHook().whenStuck(WhenStuck.REPORT)) {

@@ -162,7 +162,7 @@ abstract class MessagesContract extends NotesContract {
         try (Singleton first = again.start(key, child)) {
             if (a.notes().isPresent()) {
                 BlockingQueue<Map<String, String>> notes = new LinkedBlockingQueue<>();
-                Subscription unused = a.notes().get().listen(notes::add);
+                Subscription _ = a.notes().get().listen(notes::add);
                 assertThat(notes.poll(patience().toMillis(), TimeUnit.MILLISECONDS))
                         .hasSize(1);
                 assertThat(first.standstill()).isPresent();

@@ -105,6 +105,7 @@ final class OneNode {
     }
 
     /** The common pool creates its threads in the group of the thread that first needs them, and a test can't end them. */
+    @SuppressWarnings("ReferenceEquality")
     private static boolean isOfTheCommonPool(Thread thread) {
         return thread instanceof ForkJoinWorkerThread worker && worker.getPool() == ForkJoinPool.commonPool();
     }

@@ -154,7 +154,7 @@ class LocalLocksTest {
         LockFile file = LockFile.of(directory.toRealPath(), Namespace.DEFAULT, written);
         LockRecord theirs = file.tryAcquire(Namespace.DEFAULT, written, Node.named("old"), Instant.now());
         LocalLocks closed = LocalLocks.open(directory);
-        var unused = new Heard(closed, written);
+        var _ = new Heard(closed, written);
         closed.close(); // while it has one of the two locks
         LocalLocks locks = locks("us");
         Heard ours = claim(locks, written);

@@ -151,7 +151,7 @@ public final class OtherProcess implements AutoCloseable {
             public void lost(Hold hold, Loss why) {}
         };
         List<Claim> claims = List.of(locks.claim(Key.of(key), claimant), locks.claim(Key.of("another"), claimant));
-        var unused = List.of(locks.holder(Key.of(key)), listKeys(locks, time));
+        var _ = List.of(locks.holder(Key.of(key)), listKeys(locks, time));
         time.advance(Duration.ofMinutes(61));
         if (holds.size() != 1) {
             throw new IllegalStateException(holds.size() + " keys were granted, not one.");

@@ -139,7 +139,7 @@ class BrokenChildrenTest {
             CompletableFuture<Void> answer = app.add(spec("a"));
             time.runUntilIdle();
             AtomicReference<Throwable> told = new AtomicReference<>();
-            var unused = answer.whenComplete((ok, refusal) -> told.set(refusal));
+            var _ = answer.whenComplete((ok, refusal) -> told.set(refusal));
             if (flaw.comesUp()) {
                 assertThat(told.get()).isNull();
             } else {

@@ -22,7 +22,7 @@ class CommonPoolTest {
         void works(Highlander highlander) throws Exception {
             CountDownLatch worked = new CountDownLatch(1);
             Singleton singleton = highlander.start(ChildSpec.task("child", () -> {
-                var unused = ForkJoinPool.commonPool().submit(worked::countDown);
+                var _ = ForkJoinPool.commonPool().submit(worked::countDown);
                 new CountDownLatch(1).await();
             }));
             assertThat(singleton.awaitRunning(Duration.ofMinutes(2))).isTrue();

@@ -55,7 +55,7 @@ class FakeLocksTest {
     void a_loss_comes_after_its_grant() throws Exception {
         try (ManualTime time = ManualTime.running()) {
             FakeLocks locks = FakeLocks.withoutLease(time).automatic();
-            var unused = locks.claim(KEY, new Slow());
+            var _ = locks.claim(KEY, new Slow());
             assertThat(hears.await(120, SECONDS)).isTrue();
 
             locks.giveToOther(KEY, "other");

@@ -19,7 +19,7 @@ class ManualTimeTest {
     @Test
     void nothing_happens_until_it_is_told_to() {
         agenda.execute(() -> done.add("work"));
-        var unused = agenda.at(time.nanos(), () -> done.add("timer"));
+        var _ = agenda.at(time.nanos(), () -> done.add("timer"));
         assertThat(done).isEmpty();
 
         time.runUntilIdle();

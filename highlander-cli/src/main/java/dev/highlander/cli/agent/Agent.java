@@ -256,7 +256,7 @@ public final class Agent {
     }
 
     private void ended(Key key, Slot slot) {
-        var unused = slot.job.finish().whenComplete((done, thrown) -> slot.finished.complete(null));
+        var _ = slot.job.finish().whenComplete((done, thrown) -> slot.finished.complete(null));
         synchronized (this) {
             slot.hasEnded = true;
             if (slot.isRetired) { // a daemon that has ended by itself stays listed, so that a reload does not repeat it
@@ -302,8 +302,7 @@ public final class Agent {
         }
         closeQuietly(highlander);
         all.forEach(slot -> slot.singleton.closed().toCompletableFuture().join());
-        var unused = CompletableFuture.allOf(
-                        all.stream().map(slot -> slot.finished).toArray(CompletableFuture<?>[]::new))
+        var _ = CompletableFuture.allOf(all.stream().map(slot -> slot.finished).toArray(CompletableFuture<?>[]::new))
                 .thenCompose(done -> parts.log.flushed().thenRun(() -> {}))
                 .runAfterBoth(publisher.stopped(), () -> {})
                 .completeOnTimeout(null, LAST_WORDS_SECONDS, TimeUnit.SECONDS)

@@ -195,7 +195,7 @@ final class AgentJob implements ScheduledCommand.Listener {
     /** A retry is left to another machine if one stands by, because the failure may be this machine's. */
     @Override
     public void ended(Run run, boolean succeeded) {
-        var unused = starter.flush();
+        var _ = starter.flush();
         notices.ended(run);
         Timing timing = job.timing().orElseThrow();
         boolean hasTries =

@@ -105,7 +105,7 @@ public final class AgentProcess {
             serve(port.orElseThrow(), highlander, page, metrics);
         }
         if (!how.storedRequestsOnly()) {
-            var unused = locks.messages()
+            var _ = locks.messages()
                     .map(nodes ->
                             nodes.listen(text -> DrainNowRequest.nodeIn(text).ifPresent(agent::hurry)));
         }

@@ -124,7 +124,7 @@ public final class Host {
 
     /** Tries to enter the directory as {@code user}, because root may enter every directory. */
     private boolean isClosed(String directory, Account user) {
-        return closed.computeIfAbsent(List.of(directory, user.uid()), unused -> {
+        return closed.computeIfAbsent(List.of(directory, user.uid()), _ -> {
             try {
                 List<String> words = new ArrayList<>(becoming(user));
                 words.addAll(List.of("/bin/sh", "-c", "cd -- \"$0\" || exit " + CLOSED, directory));
@@ -168,7 +168,7 @@ public final class Host {
                     variables,
                     changesUser ? file -> head(file, prefix) : Program::head);
             why = "its pod label can't be set";
-            var unused = job.child().podLabel(environment);
+            var _ = job.child().podLabel(environment);
         } catch (IOException | FailedException e) {
             throw new UnfitException(why, String.valueOf(e.getMessage()));
         }

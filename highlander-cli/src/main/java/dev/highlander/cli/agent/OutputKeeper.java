@@ -111,7 +111,7 @@ final class OutputKeeper {
         OutputEnd end = latest.get(key);
         if (end != null && isMeant.test(end.start) && failed.add(key)) {
             changed(key, end);
-            var unused = flush(key);
+            var _ = flush(key);
         }
     }
 

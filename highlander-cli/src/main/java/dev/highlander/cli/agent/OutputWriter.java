@@ -74,7 +74,7 @@ final class OutputWriter {
         this.pause = pause;
         this.isReachable = isReachable;
         this.news = news;
-        var unused = thread.scheduleWithFixedDelay(this::retainAgain, 1, 1, TimeUnit.DAYS);
+        var _ = thread.scheduleWithFixedDelay(this::retainAgain, 1, 1, TimeUnit.DAYS);
     }
 
     synchronized void changed(Key key, Optional<OutputEnd> output) {
@@ -113,7 +113,7 @@ final class OutputWriter {
         if (!isRoundPlanned && (isRetainDue || !changed.isEmpty())) {
             isRoundPlanned = true;
             long delay = Math.max(GATHER_NANOS, nextRound - System.nanoTime());
-            var unused = thread.schedule(this::round, delay, TimeUnit.NANOSECONDS);
+            var _ = thread.schedule(this::round, delay, TimeUnit.NANOSECONDS);
         }
     }
 

@@ -69,7 +69,7 @@ final class Publisher {
         this.listing = listing;
         this.isScheduled = isScheduled;
         parts.locks().messages().ifPresent(nodes -> {
-            var unused = nodes.listen(text -> {
+            var _ = nodes.listen(text -> {
                 Listing.callIn(text).ifPresent(call -> answer(nodes, call));
                 prepared.flatMap(own -> own.signOfLife(text))
                         .ifPresent(sign -> MessageCodec.send(nodes, List.of(sign)));
@@ -141,7 +141,7 @@ final class Publisher {
                 isDue.set(false);
                 task.run();
             };
-            var unused = work.schedule(due, millis, TimeUnit.MILLISECONDS);
+            var _ = work.schedule(due, millis, TimeUnit.MILLISECONDS);
         }
     }
 

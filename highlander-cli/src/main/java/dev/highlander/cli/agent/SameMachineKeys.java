@@ -55,7 +55,7 @@ final class SameMachineKeys {
                                             .avoided(job.avoidedNodes()));
             claimed.computeIfAbsent(
                     name,
-                    unused -> highlander
+                    _ -> highlander
                             .listener(new JobNarrator(parts.narrator().about(name.toString()), "its jobs", true))
                             .start(name, AgentJobRecipe.sharedKey(named(name), parts.file(), parts.limited(mobility))));
         });

@@ -86,7 +86,7 @@ final class ScheduledCommand implements JobTask, Notice.Listener {
         if (!wake.isDone() && !hurry.isDone() && !time.isZero()) {
             narrator.warn("the run has " + DurationText.of(time) + " to finish. A second signal stops it now.");
         }
-        var unused = hurry.copy()
+        var _ = hurry.copy()
                 .completeOnTimeout(null, time.toNanos(), TimeUnit.NANOSECONDS)
                 .thenRun(() -> {
                     agentEnds = true;
@@ -140,7 +140,7 @@ final class ScheduledCommand implements JobTask, Notice.Listener {
         CompletableFuture<Exit> detached = new CompletableFuture<>();
         Child child = start(run, job.keepsBackground() ? detached::complete : null);
         CompletableFuture<Exit> ended = child.ended().toCompletableFuture();
-        var unused = CompletableFuture.anyOf(ended, detached).whenComplete((exit, thrown) -> woken.complete(null));
+        var _ = CompletableFuture.anyOf(ended, detached).whenComplete((exit, thrown) -> woken.complete(null));
         try {
             if (!agentEnds) {
                 woken.get();

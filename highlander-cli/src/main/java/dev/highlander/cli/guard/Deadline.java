@@ -40,6 +40,7 @@ final class Deadline {
     }
 
     /** Sends the deadline to the guard, and returns the delay until the next call. */
+    @SuppressWarnings("ReferenceEquality")
     synchronized Duration sendToGuard() throws IOException {
         if (guard == Guard.NOBODY) {
             return MAX_INTERVAL;

@@ -74,7 +74,7 @@ final class GuardedChild implements Child, SignalForwarder.Target {
         this.stopMethod = stopMethod;
         this.alarm = alarm;
         this.news = news;
-        var unused = failure.thenAccept(this::raise);
+        var _ = failure.thenAccept(this::raise);
         guard.failed().thenAccept(failure::complete);
         // Start now: when the command ends, no thread may be available.
         thread("rest", () -> awaitRest(whenDetached));
@@ -161,7 +161,7 @@ final class GuardedChild implements Child, SignalForwarder.Target {
         int status = tree.process().exitValue();
         if (endedWithItsGuard()) {
             // The command did not end by itself. Report it as stopped, but only once the stop has been requested.
-            var unused = stopping.thenRun(() -> ended.complete(Exit.stopped().withStatus(status)));
+            var _ = stopping.thenRun(() -> ended.complete(Exit.stopped().withStatus(status)));
         } else {
             ended.complete(outcome(status));
         }
@@ -183,7 +183,7 @@ final class GuardedChild implements Child, SignalForwarder.Target {
     private void awaitBackground() {
         Thread waiter = Thread.currentThread();
         CompletableFuture<?> mustEnd = CompletableFuture.anyOf(stopping, failure);
-        var unused = mustEnd.thenRun(() -> LockSupport.unpark(waiter));
+        var _ = mustEnd.thenRun(() -> LockSupport.unpark(waiter));
         while (!mustEnd.isDone() && !tree.isGone()) {
             LockSupport.parkNanos(BACKGROUND_POLL_NANOS);
         }
@@ -273,7 +273,7 @@ final class GuardedChild implements Child, SignalForwarder.Target {
             tree.ask(ProcessHandle::destroy);
         } else if (!hasSentTermToFirst.getAndSet(true)) {
             tree.askFirst(ProcessHandle::destroy);
-            var unused = firstEnded.thenRun(() -> {
+            var _ = firstEnded.thenRun(() -> {
                 if (!killed) { // or the search would delay the kill
                     tree.ask(ProcessHandle::destroy);
                 }

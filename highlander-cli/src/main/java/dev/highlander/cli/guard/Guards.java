@@ -184,6 +184,7 @@ public final class Guards implements Listen.Guard, GuardSupply {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public synchronized Guard next() throws IOException, InterruptedException {
         ListenAddress at = address;
         if (at != null) {
@@ -205,8 +206,7 @@ public final class Guards implements Listen.Guard, GuardSupply {
     private ListeningGuard startListening(ListenAddress where) throws IOException, InterruptedException {
         ListeningGuard guard = enclosures.startGuard(() -> ListeningGuard.start(environment, where));
         listening = guard;
-        var unused =
-                guard.ended().thenRun(() -> Time.system().fork("highlander-next-guard", () -> replace(guard, where)));
+        var _ = guard.ended().thenRun(() -> Time.system().fork("highlander-next-guard", () -> replace(guard, where)));
         return guard;
     }
 

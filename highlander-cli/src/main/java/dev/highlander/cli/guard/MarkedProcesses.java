@@ -63,7 +63,7 @@ final class MarkedProcesses {
     /** All processes that have a cookie or a mark. */
     static List<Carrier> all() throws IOException {
         List<Carrier> carriers = new ArrayList<>();
-        var unused = find(process -> {
+        var _ = find(process -> {
             String cookies = cookiesOf(process);
             String mark = markOf(process);
             if (!cookies.isEmpty() || PortableEnclosures.isMark(mark)) {

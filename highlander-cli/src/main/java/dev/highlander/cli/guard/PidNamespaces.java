@@ -174,7 +174,7 @@ final class PidNamespaces implements Enclosures {
             return parent.children()
                     .min(Comparator.comparing((ProcessHandle one) ->
                                     one.info().startInstant().orElse(Instant.MAX))
-                            .thenComparing(ProcessHandle::pid));
+                            .thenComparingLong(ProcessHandle::pid));
         }
 
         @Override

@@ -64,7 +64,7 @@ final class ProcessTree {
 
     /** Signals only the command's own process. Notes the others before, because some can be found only while their parent lives. */
     void askFirst(Consumer<ProcessHandle> how) {
-        var unused = rest();
+        var _ = rest();
         command().ifPresent(how);
     }
 

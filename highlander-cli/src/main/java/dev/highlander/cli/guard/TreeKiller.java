@@ -41,7 +41,7 @@ final class TreeKiller {
                         OptionalLong.empty()),
                 List.of());
         ProcessHandle own = ProcessHandle.current();
-        long unused = children(own).stream().filter(MarkedProcesses::lives).count()
+        long _ = children(own).stream().filter(MarkedProcesses::lives).count()
                 + own.descendants().count();
     }
 
@@ -141,7 +141,7 @@ final class TreeKiller {
                     ProcessHandle.of(Long.parseLong(child)).ifPresent(children::add);
                 }
             }
-            return children;
+            return List.copyOf(children);
         } catch (IOException e) { // a kernel without such lists, or the parent has ended
             return parent.children().toList();
         }

@@ -33,7 +33,7 @@ public final class Durations {
         }
         try {
             Duration duration = DurationSyntax.parse(text);
-            long unused = duration.toNanos(); // Throws on overflow: the library counts in nanoseconds.
+            long _ = duration.toNanos(); // Throws on overflow: the library counts in nanoseconds.
             return duration;
         } catch (DateTimeParseException e) {
             throw refusal(text, "is not a duration." + REMEDY);

@@ -136,7 +136,6 @@ final class CrontabReader {
         }
     }
 
-    /** Remarks on the whole crontab, once. */
     /** Adds a remark on the whole file. */
     void remark(String text) {
         remarks.add(Errors.WHOLE_FILE, text);
@@ -454,7 +453,7 @@ final class CrontabReader {
                 String why = setting != null || NEEDLESS.contains(name)
                         ? " Dropped, because this job has no use for them: "
                         : " Give these options to the agent itself: ";
-                dropped.computeIfAbsent(why, unused -> new ArrayList<>()).add("--" + name);
+                dropped.computeIfAbsent(why, _ -> new ArrayList<>()).add("--" + name);
             }
         });
         StringBuilder remark = new StringBuilder("highlander run is removed, and its key is kept.");
@@ -468,8 +467,7 @@ final class CrontabReader {
 
     private static boolean isUser(String name) {
         try {
-            var unused =
-                    FileSystems.getDefault().getUserPrincipalLookupService().lookupPrincipalByName(name);
+            var _ = FileSystems.getDefault().getUserPrincipalLookupService().lookupPrincipalByName(name);
             return true;
         } catch (IOException e) {
             return false;

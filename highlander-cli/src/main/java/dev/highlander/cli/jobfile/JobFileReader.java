@@ -136,7 +136,7 @@ final class JobFileReader {
     private void checkSameMachine() {
         Map<Key, JobDefinition> firsts = new HashMap<>();
         jobs.forEach(job -> job.sameMachine().ifPresent(name -> {
-            JobDefinition first = firsts.computeIfAbsent(name, unused -> job);
+            JobDefinition first = firsts.computeIfAbsent(name, _ -> job);
             Yaml.Text namesake = keys.get(foldedKey(name));
             if (namesake != null) {
                 errors.add(

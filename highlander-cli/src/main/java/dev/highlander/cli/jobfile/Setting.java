@@ -103,7 +103,7 @@ final class Setting<T> {
             boolean isScript = name.equals("on-change") || name.equals("ready-when");
             String text =
                     isScript ? Values.script(given) : Values.text(given).text().strip();
-            var unused = ChildOptions.of(Map.of(name, text));
+            var _ = ChildOptions.of(Map.of(name, text));
             return text;
         });
     }

@@ -110,7 +110,7 @@ final class Values {
         List<String> words = given.value() instanceof Yaml.Items list
                 ? list.items().stream().map(Values::word).toList()
                 : split(script(given).strip());
-        var unused = Command.of(words.toArray(new String[0]));
+        var _ = Command.of(words.toArray(new String[0]));
         if (words.size() == 1 && words.get(0).matches("(?s)[^/ ]+ .*|.* [-/].*")) {
             throw new IllegalArgumentException(
                     "The list has one item, so its spaces would be part of the program's name."
@@ -260,7 +260,7 @@ final class Values {
             throw new IllegalArgumentException(
                     "@reboot is not supported, because a cluster does not boot as a whole. For a daemon, write restart: always instead.");
         }
-        var unused = Schedule.cron(text);
+        var _ = Schedule.cron(text);
         return text.toLowerCase(Locale.ROOT);
     }
 

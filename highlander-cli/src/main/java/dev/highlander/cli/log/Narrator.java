@@ -114,7 +114,7 @@ public final class Narrator implements AutoCloseable {
 
     /** Runs {@code work} on the narrator's thread after {@code time}, unless the narrator is closed by then. */
     public void after(Duration time, Runnable work) {
-        var unused = thread.schedule(work, time.toMillis(), TimeUnit.MILLISECONDS);
+        var _ = thread.schedule(work, time.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /**

@@ -71,6 +71,7 @@ final class Drivers {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private static boolean load(String url, Path folder) {
         // Isolate the driver from highlander's libraries, because it may need other versions of them.
         ClassLoader loader = new URLClassLoader(jars(folder), ClassLoader.getPlatformClassLoader());

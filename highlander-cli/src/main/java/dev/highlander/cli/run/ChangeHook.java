@@ -87,7 +87,7 @@ public final class ChangeHook {
     }
 
     void begin(Key key, String node) {
-        var unused = runScript(Map.of(KEY, key.toString(), NODE, node, CHANGE, "waiting"), null);
+        var _ = runScript(Map.of(KEY, key.toString(), NODE, node, CHANGE, "waiting"), null);
     }
 
     /** Reports the start again whenever this node wins a conflict, because the loser's script has spoken in between. */

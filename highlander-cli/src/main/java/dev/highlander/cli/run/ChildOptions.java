@@ -180,7 +180,7 @@ public final class ChildOptions extends Settings.Aware {
         protected Duration read(String text) {
             Duration grace = Durations.parse(text);
             try {
-                var unused = Shutdown.grace(grace);
+                var _ = Shutdown.grace(grace);
                 return grace;
             } catch (IllegalArgumentException e) {
                 throw Durations.refusal(text, "is too long. Write at most 1d.");
@@ -206,7 +206,7 @@ public final class ChildOptions extends Settings.Aware {
             return UnaryOperator.identity();
         }
         try {
-            var unused = PodLabel.of(label, environment);
+            var _ = PodLabel.of(label, environment);
         } catch (IllegalArgumentException e) {
             throw FailedException.usage(
                     settings.shown("pod-label") + ": " + PrintableText.escaped(String.valueOf(e.getMessage())));
@@ -271,7 +271,7 @@ public final class ChildOptions extends Settings.Aware {
             withheld.addAll(CREDENTIALS);
         }
         try {
-            var unused = Command.of(words.toArray(new String[0])); // checks the words
+            var _ = Command.of(words.toArray(new String[0])); // checks the words
             Program.check(words.get(0), environment);
             return new Launch(
                     words.get(0),
@@ -298,7 +298,7 @@ public final class ChildOptions extends Settings.Aware {
 
     /** The time that the scripts of {@code --on-change} may add to a stop. */
     public Duration longestScripts() {
-        return script().map(unused -> ChangeHook.MAX_WAIT).orElse(Duration.ZERO);
+        return script().map(_ -> ChangeHook.MAX_WAIT).orElse(Duration.ZERO);
     }
 
     /** The hook that runs the script of {@code --on-change}; empty without a script. */

@@ -24,7 +24,7 @@ public final class ConnectionWatch {
 
     /** Starts to listen, and starts the timeout. Synchronized, so that the condition that it reads can't overwrite a newer one. */
     public synchronized void follow(Locks locks, FirstConnection first) {
-        var unused = locks.listen(condition -> hear(locks, condition, first));
+        var _ = locks.listen(condition -> hear(locks, condition, first));
         hear(locks, locks.condition(), first);
         first.begin();
     }

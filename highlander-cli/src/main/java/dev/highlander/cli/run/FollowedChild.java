@@ -49,7 +49,7 @@ final class FollowedChild extends DelegatingChild {
                 // Composed, so that a follower that throws does not block the end.
                 var followed = CompletableFuture.completedFuture(exit)
                         .thenCompose(end -> follower.ended(end, Optional.ofNullable(asked)));
-                var unused = CompletableFuture.anyOf(followed, timeIsUp)
+                var _ = CompletableFuture.anyOf(followed, timeIsUp)
                         .whenComplete((done, failed) -> ended.complete(exit));
             }
         });

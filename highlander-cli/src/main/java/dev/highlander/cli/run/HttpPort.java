@@ -133,7 +133,7 @@ final class HttpPort {
             } else if (client.reply != null) {
                 key.interestOps(0);
                 client.deadline = System.nanoTime() + MAX_WAIT_NANOS;
-                var unused = client.reply.whenComplete((reply, failure) -> selector.wakeup());
+                var _ = client.reply.whenComplete((reply, failure) -> selector.wakeup());
             }
         } catch (IOException | RuntimeException e) {
             close(client);

@@ -14,8 +14,7 @@ import java.util.stream.Collectors;
  * The signals that were ignored when this process started. The command ignores them too, as it would without highlander.
  * For example, systemd ignores PIPE, and {@code nohup} ignores HUP.
  *
- * <p>For PIPE, QUIT, USR2, CHLD and XFSZ, that needs coreutils 8.31. Java 17 may also block QUIT, which {@code env --default-signal=QUIT}
- * undoes.
+ * <p>For PIPE, QUIT, USR2, CHLD and XFSZ, that needs coreutils 8.31.
  */
 record IgnoredSignals(long mask) {
     /** The launcher passes the signals in this variable, in the form of {@code SigIgn} in {@code /proc/PID/status}. */

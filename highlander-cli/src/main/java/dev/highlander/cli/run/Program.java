@@ -189,7 +189,7 @@ public final class Program {
 
     private static boolean isPath(String text) {
         try {
-            var unused = Path.of(text);
+            var _ = Path.of(text);
             return true;
         } catch (InvalidPathException e) {
             return false;

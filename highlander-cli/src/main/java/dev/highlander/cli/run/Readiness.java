@@ -34,7 +34,7 @@ final class Readiness {
             return;
         }
         // Register once, not for each script: a start may take hours, and the callbacks would pile up.
-        var unused = ready.thenRun(this::callOff);
+        var _ = ready.thenRun(this::callOff);
         Time.system().fork(name + "-ready", () -> poll(ready));
     }
 

@@ -43,7 +43,7 @@ final class ReadyChild extends DelegatingChild {
         this.limit = limit;
         this.grace = grace;
         this.ended = command.ended().thenApply(this::outcome);
-        var unused = ready.thenAccept(is -> {
+        var _ = ready.thenAccept(is -> {
             if (is) {
                 started.complete(null);
             }

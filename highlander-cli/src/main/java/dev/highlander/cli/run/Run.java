@@ -34,11 +34,8 @@ import org.jspecify.annotations.Nullable;
  * command lives. The exit status is then the command's, too.
  */
 public final class Run {
-    /**
-     * Matches the error of a failed start. JDK 17 writes {@code error=2, No such file or directory}, later versions write
-     * {@code error: 2 (No such file or directory)}.
-     */
-    private static final Pattern EXEC_FAILURE = Pattern.compile("error[=:] ?([0-9]+)[, (]+([^)]*)");
+    /** Matches the error of a failed start, as in {@code error: 2 (No such file or directory)}. */
+    private static final Pattern EXEC_FAILURE = Pattern.compile("error: ([0-9]+) \\(([^)]*)");
 
     private static final String NO_SUCH_FILE = "2";
     /** The longest wait, after a signal, for a slow reader of the command's last output. */

@@ -77,7 +77,7 @@ public final class RunRecorder {
             if (!job.isGiven()) {
                 return new FollowedChild(start.start(term), new Recorded(term, hasKilledBackground));
             }
-            var unused = written.get(); // wait for this node's own success, if the key was lost before it was written
+            var _ = written.get(); // wait for this node's own success, if the key was lost before it was written
             Optional<String> done = earlier == null ? Optional.empty() : earlier.done(term.key());
             if (done.isPresent()) {
                 write(Duration.ZERO, () -> runs(term).ifPresent(runs -> runs.skip(term, job.tick())));
@@ -145,7 +145,7 @@ public final class RunRecorder {
 
     /** Waits briefly for the last record. */
     void close() {
-        var unused = written.completeOnTimeout(null, 5, TimeUnit.SECONDS).join();
+        var _ = written.completeOnTimeout(null, 5, TimeUnit.SECONDS).join();
     }
 
     private final class Recorded implements FollowedChild.Follower {

@@ -18,6 +18,7 @@ public final class Signals {
      * Calls {@code handler} on a new thread for each signal of that name. Returns false if the signal was ignored at the
      * start, as under {@code nohup}.
      */
+    @SuppressWarnings("ReferenceEquality")
     public static boolean handle(String name, Consumer<String> handler) {
         try {
             // By reflection: the compiler warns of this class in a way that can't be switched off.

@@ -45,7 +45,7 @@ final class TimedChild extends DelegatingChild {
                             .withStatus(ExitStatus.TIMED_OUT)
                     : exit;
         });
-        var unused = late.completeOnTimeout(true, limit.toNanos(), TimeUnit.NANOSECONDS)
+        var _ = late.completeOnTimeout(true, limit.toNanos(), TimeUnit.NANOSECONDS)
                 .thenAccept(isLate -> {
                     if (isLate) {
                         news.accept(name + " has reached" + ofLimit + ": stopping it");

@@ -50,7 +50,7 @@ class GuardClockTest {
             guard.order("until 100050");
 
             try (FileChannel file = FileChannel.open(uptime, StandardOpenOption.WRITE)) {
-                int unused = file.write(ByteBuffer.wrap("1001.0 1.0\n".getBytes(StandardCharsets.US_ASCII)));
+                int _ = file.write(ByteBuffer.wrap("1001.0 1.0\n".getBytes(StandardCharsets.US_ASCII)));
             }
 
             assertThat(guard.failed().toCompletableFuture().get(2, TimeUnit.MINUTES))

@@ -68,7 +68,7 @@ class ForgottenKeysTest {
             throws Exception {
         Highlander plain = closing(Highlander.connect(settings(service, folder)));
         Highlander node = plain.whenStuck(WhenStuck.REPORT).listener(HighlanderMetrics.of(registry, plain.locks()));
-        var unused = node.schedule("stays", DAILY, run -> {});
+        var _ = node.schedule("stays", DAILY, run -> {});
         List<Singleton> tenants = new ArrayList<>();
         for (int i = 0; i < TENANTS; i++) {
             tenants.add(

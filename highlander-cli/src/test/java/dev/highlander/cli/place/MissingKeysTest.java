@@ -73,7 +73,7 @@ class MissingKeysTest {
         Highlander node = Highlander.connect(settings);
         // With many keys, a node on tables leaves before it has released them all.
         for (int i = 0; i < 20; i++) {
-            var unused = node.start(i == 0 ? KEY : Key.number(i), ChildSpec.service("idle-" + i, () -> () -> {}));
+            var _ = node.start(i == 0 ? KEY : Key.number(i), ChildSpec.service("idle-" + i, () -> () -> {}));
         }
         await().atMost(TIMEOUT)
                 .until(() ->
@@ -111,7 +111,7 @@ class MissingKeysTest {
                 execute("alter role " + role + " nologin");
                 execute("select pg_terminate_backend(pid, 30000) from pg_stat_activity where usename = '" + role + "'");
             }
-            var unused = access.withMessages((nodes, notes, timeout) -> true); // as an open page does
+            var _ = access.withMessages((nodes, notes, timeout) -> true); // as an open page does
             LastTerm lost = awaitVacancy(access);
             assertThat(lost.end()).isEqualTo(End.OPEN);
 
@@ -161,7 +161,7 @@ class MissingKeysTest {
                     "status",
                     "--check");
             before.close();
-            var unused = node.start(node.jobs("shop", stays));
+            var _ = node.start(node.jobs("shop", stays));
 
             assertThat(InProcess.ask(answer -> answer.status() == 0, locks, "status", "--check")
                             .out()

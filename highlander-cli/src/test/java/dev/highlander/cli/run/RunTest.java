@@ -25,15 +25,12 @@ class RunTest {
 
     @Test
     void a_start_that_fails_has_the_status_of_a_shell() {
-        assertThat(Run.status(notStarted("Cannot run program \"x\": error=2, No such file or directory")))
-                .hasValue(127);
         assertThat(Run.status(
                         notStarted("Cannot run program \"x\": Exec failed, error: 2 (No such file or directory) ")))
-                .as("as later JDKs say it")
                 .hasValue(127);
-        assertThat(Run.status(notStarted("Cannot run program \"x\": error=13, Permission denied")))
+        assertThat(Run.status(notStarted("Cannot run program \"x\": Exec failed, error: 13 (Permission denied) ")))
                 .hasValue(126);
-        assertThat(Run.status(notStarted("Cannot run program \"x\": error=12, Cannot allocate memory")))
+        assertThat(Run.status(notStarted("Cannot run program \"x\": Exec failed, error: 12 (Cannot allocate memory) ")))
                 .hasValue(126);
     }
 
@@ -44,7 +41,8 @@ class RunTest {
 
     @Test
     void a_start_that_fails_is_told_with_its_cause() {
-        assertThat(Run.notStarted("x", new IOException("Cannot run program \"x\": error=13, Permission denied")))
+        assertThat(Run.notStarted(
+                        "x", new IOException("Cannot run program \"x\": Exec failed, error: 13 (Permission denied) ")))
                 .isEqualTo("x could not be started: Permission denied. Start it by hand on this machine to see"
                         + " why; the key is released");
     }

@@ -76,14 +76,14 @@ public final class LocalNotes implements NoteBoard.Store {
     public void recall() {
         agenda.execute(() -> {
             isAwaited = true;
-            var unused = read();
+            var _ = read();
         });
     }
 
     /** Reads again if the latest read had a problem. */
     public void retry() {
         if (problem != null) {
-            var unused = read();
+            var _ = read();
         }
     }
 
@@ -205,7 +205,7 @@ public final class LocalNotes implements NoteBoard.Store {
         CompletableFuture<T> answer = new CompletableFuture<>();
         Object ticket = new Object();
         unanswered.put(ticket, answer);
-        var unused = answer.whenComplete((result, failure) -> unanswered.remove(ticket));
+        var _ = answer.whenComplete((result, failure) -> unanswered.remove(ticket));
         if (closed) {
             refuse(answer);
         } else {

@@ -138,6 +138,7 @@ public final class LockFile {
     }
 
     /** Leaves the queue. If it was {@code waiter}'s turn, the next waiter gets the turn and must lock the file itself. */
+    @SuppressWarnings("ReferenceEquality")
     public void leave(Waiter waiter) {
         Waiter next;
         synchronized (queue) {
@@ -153,6 +154,7 @@ public final class LockFile {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality")
     public boolean isTurnOf(Waiter waiter) {
         synchronized (queue) {
             return turn == waiter;
@@ -335,7 +337,7 @@ public final class LockFile {
      */
     private FileChannel openForGood(OpenOption... how) throws IOException {
         FileChannel opened = FileChannel.open(path, how);
-        var unused = new CompletableFuture<FileChannel>().completeOnTimeout(opened, 36_500, TimeUnit.DAYS);
+        var _ = new CompletableFuture<FileChannel>().completeOnTimeout(opened, 36_500, TimeUnit.DAYS);
         return opened;
     }
 

@@ -73,7 +73,7 @@ final class GoneJobs {
         try {
             others = JobRecord.allIn(store.readAll());
         } catch (LocksUnavailableException first) {
-            var unused = store.read(List.of(job.id()));
+            var _ = store.read(List.of(job.id()));
             try {
                 others = JobRecord.allIn(store.readAll());
             } catch (LocksUnavailableException e) {

@@ -21,6 +21,7 @@ final class JobReservation {
         this.agenda = job.storage().agenda();
     }
 
+    @SuppressWarnings("ReferenceEquality")
     void beforeRun(Runnable then) {
         if (reserver == Reserver.NONE) {
             then.run();

@@ -203,7 +203,7 @@ public final class JobStorage {
 
     private void lookQuietly() {
         try {
-            boolean unused = locks.condition().isReached() && isStoredNow();
+            boolean _ = locks.condition().isReached() && isStoredNow();
         } catch (RuntimeException | Error e) {
             // No tick waits for this look, and the status still shows why there is no store.
         }

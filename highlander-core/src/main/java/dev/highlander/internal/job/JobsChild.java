@@ -105,6 +105,7 @@ final class JobsChild implements Child, OwnedThreads.Marking {
     }
 
     /** Lets the jobs of a group act, the one that has waited longest first. Call this on the agenda after each event. */
+    @SuppressWarnings("ReferenceEquality")
     void step(List<JobRunner> group) {
         if (handover != null) {
             handover.step();

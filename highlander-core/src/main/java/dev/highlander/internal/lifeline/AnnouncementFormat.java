@@ -54,6 +54,6 @@ public final class AnnouncementFormat {
             }
             all.add(read);
         }
-        return all;
+        return List.copyOf(all);
     }
 }

@@ -163,7 +163,7 @@ public final class Lifeline {
     public void hangUp() throws InterruptedException {
         ending = true;
         selector.wakeup();
-        boolean unused = hungUp.await(1, TimeUnit.SECONDS);
+        boolean _ = hungUp.await(1, TimeUnit.SECONDS);
     }
 
     /** Tells all callers who understand it to look at their keys. Returns at once. */

@@ -108,9 +108,10 @@ final class JvmWarmUp implements Locks, ReservationShelf.Source, SingletonListen
     }
 
     /** Starts the rehearsal with that kind of child, unless this JVM has had it. Does nothing on a test's clock. */
+    @SuppressWarnings("ReferenceEquality")
     static void once(Time time, Work work) {
         if (time == Time.system() && DONE.add(work)) {
-            var unused = time.fork("highlander-rehearsal", () -> {
+            var _ = time.fork("highlander-rehearsal", () -> {
                 try {
                     var unusedToo = new JvmWarmUp(time, work).run();
                 } catch (OutOfMemoryError | LinkageError e) {
@@ -143,7 +144,7 @@ final class JvmWarmUp implements Locks, ReservationShelf.Source, SingletonListen
             default -> {
                 singleton.expectClose();
                 // Close from another thread, as a shutdown hook does.
-                var unused = time.fork("highlander-rehearsal", singleton::close);
+                var _ = time.fork("highlander-rehearsal", singleton::close);
             }
         }
     }

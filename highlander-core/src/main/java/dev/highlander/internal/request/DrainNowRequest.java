@@ -29,7 +29,7 @@ public final class DrainNowRequest {
     public static Subscription repeat(Messages nodes, String node) {
         ScheduledExecutorService timer =
                 Executors.newSingleThreadScheduledExecutor(Daemons.factory("highlander-hurry"));
-        var unused = timer.scheduleWithFixedDelay(
+        var _ = timer.scheduleWithFixedDelay(
                 () -> nodes.send(MessageCodec.message(FIRST, node)), 0, 1, TimeUnit.SECONDS);
         return timer::shutdown;
     }

@@ -46,7 +46,7 @@ public record KnownStandstills(Map<String, Standstill> byId, Set<String> unreada
         return new KnownStandstills(byId, unreadable);
     }
 
-    /** Avoids the generated {@code equals}. Linking it slows a start, and keeps an undeployed class loader on JDK 17. */
+    /** Avoids the generated {@code equals}. Linking it slows a start. */
     boolean differsFrom(KnownStandstills other) {
         return !byId.equals(other.byId) || !unreadable.equals(other.unreadable);
     }

@@ -40,7 +40,7 @@ public record ReservationReport(
     /** Writes a node's answer. It is never empty, so that a reader can tell this node from an older one. */
     public static List<String> write(String node, Stream<ReservationReport> all) {
         Stream<String> reports = all.filter(each -> each.kind != Kind.RESERVED)
-                .sorted(Comparator.comparing(each -> each.detail.length()))
+                .sorted(Comparator.comparingInt(each -> each.detail.length()))
                 .map(ReservationReport::message);
         return MessageCodec.texts(Stream.concat(Stream.of(MessageCodec.message(KNOWN, node)), reports)
                         .toList())

@@ -173,7 +173,7 @@ public final class HeldTerm implements InterruptibleTerm, InternalTerm {
     @Override
     public void abortsCall(CompletionStage<?> end) {
         callsInAbort.incrementAndGet();
-        var unused = end.thenRun(callsInAbort::decrementAndGet);
+        var _ = end.thenRun(callsInAbort::decrementAndGet);
     }
 
     boolean isAbortingCall() {

@@ -93,6 +93,7 @@ final class NestedStops {
     }
 
     /** Whether a singleton may be waiting for {@code inner}, and has no time for that. Call this on the thread of {@code inner}. */
+    @SuppressWarnings("ReferenceEquality")
     static synchronized boolean isAwaited(Party inner) {
         for (Party outer : LOSING) {
             boolean sharesLoss = StopRules.sharesLoss(

@@ -71,7 +71,7 @@ final class PendingRelease implements Runnable {
             return false;
         }
         CompletableFuture<Void> over = new CompletableFuture<>();
-        var unused = over.thenRun(this);
+        var _ = over.thenRun(this);
         decisions.at(Time.plus(view.locks().time().nanos(), view.lease().margin()), () -> over.complete(null));
         view.jobs().get(0).afterWrites(() -> decisions.execute(() -> over.complete(null)));
         return true;

@@ -665,6 +665,7 @@ public final class SingletonRunner implements Child, OwnedThreads.Marking, HintE
             return reclaim == null ? "" : reclaim.fingerprint();
         }
 
+        @SuppressWarnings("ReferenceEquality")
         private void postIfCurrent(Hold about, Event event) {
             decisions.execute(() -> {
                 if (currentClaim == this && view.hold == about) {

@@ -70,7 +70,7 @@ final class StopRules {
             steps.add(CleanUp.STORE_OUTCOMES);
         }
         steps.add(CleanUp.FREE_RESERVATION);
-        return steps;
+        return List.copyOf(steps);
     }
 
     /** When a release stops waiting, because a supervisor that kills the singleton at {@code killBy} calls it stuck soon afterwards. */

@@ -60,7 +60,7 @@ final class StuckChild {
     void afterKill() {
         ChildUnderTerm killed = view.child;
         if (killed != null && !killed.hasEnded() && lastCallAt.applyAsLong(time.nanos()) != Long.MAX_VALUE) {
-            var unused = preparedDump(killed);
+            var _ = preparedDump(killed);
         }
     }
 

@@ -22,6 +22,7 @@ public final class ThreadTerms {
     private ThreadTerms() {}
 
     /** Leaves out a singleton on a test's clock, because that clock runs its threads. */
+    @SuppressWarnings("ReferenceEquality")
     static void add(SingletonView withChild) {
         if (withChild.locks().time() == Time.system()) {
             WITH_CHILD.add(withChild);

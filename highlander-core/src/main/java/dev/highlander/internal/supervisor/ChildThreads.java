@@ -29,6 +29,7 @@ public record ChildThreads(
     }
 
     /** Whether {@code time} is the system clock, with real threads. A test's clock runs the threads of its children itself. */
+    @SuppressWarnings("ReferenceEquality")
     public static boolean areSystems(Time time) {
         return (time instanceof ChildThreads threads ? threads.time : time) == Time.system();
     }

@@ -38,7 +38,7 @@ public final class CommandChild implements Child {
         this.process = process;
         this.threads = threads;
         this.family = List.of(process.toHandle());
-        var unused = process.onExit().thenAccept(gone -> awaitDescendants());
+        var _ = process.onExit().thenAccept(gone -> awaitDescendants());
     }
 
     private void awaitDescendants() {

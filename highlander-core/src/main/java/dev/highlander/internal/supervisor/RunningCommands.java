@@ -27,7 +27,7 @@ public final class RunningCommands {
             CommandChild child =
                     new CommandChild(name, start.startOrKill(builder), Daemons.factory(name + "-descendants"));
             RUNNING.put(child, Objects.requireNonNull(builder.environment().get(ProcessStart.MARK)));
-            var unused = child.ended().thenRun(() -> RUNNING.remove(child));
+            var _ = child.ended().thenRun(() -> RUNNING.remove(child));
             return child;
         } finally {
             STARTS.readLock().unlock();

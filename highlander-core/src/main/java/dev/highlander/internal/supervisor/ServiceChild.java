@@ -83,7 +83,7 @@ public final class ServiceChild<S> implements Child, OwnedThreads.Marking, WorkP
 
     /** Calls {@code watch} if the stop fails in a way that proves no end. This child then never ends. */
     public void whenStopFails(Consumer<StopFailedException> watch) {
-        var unused = stopFailure.thenAccept(watch);
+        var _ = stopFailure.thenAccept(watch);
     }
 
     /** Whether the current thread runs the stop of a component. */

@@ -79,7 +79,7 @@ public final class TaskChild implements Child, OwnedThreads.Marking {
     @Override
     public void kill(StopReason why) {
         KILLED.add(thread);
-        var unused = ended.thenRun(() -> KILLED.remove(thread));
+        var _ = ended.thenRun(() -> KILLED.remove(thread));
         interrupt();
     }
 

@@ -134,7 +134,7 @@ public final class TreeScope {
     }
 
     public void onExpectedClose(Runnable action) {
-        var unused = expectedClose.thenRun(action);
+        var _ = expectedClose.thenRun(action);
     }
 
     /** Says that the present or next stop is neither a restart nor a handover, so the process may end soon. */
@@ -147,6 +147,6 @@ public final class TreeScope {
     }
 
     public void onShutdown(Runnable action) {
-        var unused = shutdown.thenRun(action);
+        var _ = shutdown.thenRun(action);
     }
 }

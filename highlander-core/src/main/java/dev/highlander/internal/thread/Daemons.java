@@ -1,6 +1,5 @@
 package dev.highlander.internal.thread;
 
-import java.security.PrivilegedAction;
 import java.time.Duration;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
@@ -12,12 +11,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Makes daemon threads that retain no references from the thread that creates them.
  *
- * <p>A plain new thread copies its maker's inheritable thread-locals, such as the tenant of a request. Before Java 24 it also keeps
- * the class loader of every class on its maker's stack, so an undeployed application is never collected.
+ * <p>A plain new thread copies its maker's inheritable thread-locals, such as the tenant of a request.
  */
 public final class Daemons {
-    private static final boolean THREADS_KEEP_THE_STACK = Runtime.version().feature() < 24;
-
     private Daemons() {}
 
     /** Makes an unstarted thread that does not outlive its owner. The thread has the caller's context class loader. */
@@ -31,11 +27,8 @@ public final class Daemons {
     }
 
     /** Makes an unstarted thread with the context class loader {@code loader}. */
-    @SuppressWarnings("removal")
     public static Thread thread(String name, @Nullable ClassLoader loader, Runnable work) {
-        Thread thread = THREADS_KEEP_THE_STACK
-                ? java.security.AccessController.doPrivileged((PrivilegedAction<Thread>) () -> bare(name, work))
-                : bare(name, work);
+        Thread thread = new Thread(null, work, name, 0, false);
         thread.setDaemon(true);
         thread.setContextClassLoader(loader);
         return thread;
@@ -44,10 +37,6 @@ public final class Daemons {
     /** Makes the threads of a pool, as {@link #thread(String, Runnable)} does. */
     public static ThreadFactory factory(String name) {
         return work -> thread(name, work);
-    }
-
-    private static Thread bare(String name, Runnable work) {
-        return new Thread(null, work, name, 0, false);
     }
 
     /** Like {@link #callWith}, for work without a result. */

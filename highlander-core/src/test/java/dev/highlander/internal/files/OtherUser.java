@@ -163,7 +163,7 @@ final class OtherUser implements AutoCloseable {
             locks.holder(key).toCompletableFuture().get();
         }
         claim.withdraw();
-        var unused = held.thenAccept(Hold::release);
+        var _ = held.thenAccept(Hold::release);
         return held.isDone() ? "granted" : result;
     }
 }

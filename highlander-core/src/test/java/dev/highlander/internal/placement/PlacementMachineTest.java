@@ -48,7 +48,7 @@ class PlacementMachineTest {
                 if (action instanceof Action.Say say) {
                     words.add(say.what());
                 } else if (action instanceof Action.Defer defer) {
-                    boolean unused = defer.begins() ? deferred.add(defer.key()) : deferred.remove(defer.key());
+                    boolean _ = defer.begins() ? deferred.add(defer.key()) : deferred.remove(defer.key());
                 }
             }
             return words;
@@ -66,7 +66,7 @@ class PlacementMachineTest {
 
     private void nodes(String... names) {
         for (String name : names) {
-            Node unused = node(name, Placement.ANYWHERE, ONE, TWO);
+            Node _ = node(name, Placement.ANYWHERE, ONE, TWO);
         }
     }
 
@@ -105,7 +105,7 @@ class PlacementMachineTest {
     @Test
     void a_single_key_without_preferences_costs_no_message() {
         for (String name : List.of("a", "b", "c")) {
-            Node unused = node(name, Placement.ANYWHERE, ONE);
+            Node _ = node(name, Placement.ANYWHERE, ONE);
         }
         talk();
         nodes.get("a").is(ONE, Stage.GIVES);
@@ -198,7 +198,7 @@ class PlacementMachineTest {
     @Test
     void a_node_that_leaves_the_key_or_does_not_know_it_is_not_next() {
         nodes("a", "b", "c");
-        Node unused = node("d", Placement.ANYWHERE, TWO, Key.of("three"));
+        Node _ = node("d", Placement.ANYWHERE, TWO, Key.of("three"));
         nodes.get("d").parts.put(ONE, new Part(ONE, Placement.ANYWHERE, Stage.LEAVES, Mobility.NONE, Failures.NONE));
         nodes.get("a").is(ONE, Stage.RUNS);
         nodes.get("b").is(ONE, Stage.LEAVES).is(TWO, Stage.LEAVES);

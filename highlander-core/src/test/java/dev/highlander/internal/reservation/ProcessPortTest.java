@@ -184,7 +184,7 @@ class ProcessPortTest {
             String fingerprint = new ProcessPort().acquire();
             System.gc();
             System.out.println(fingerprint);
-            var unused = System.in.read();
+            var _ = System.in.read();
             JvmHalt.real().now();
             Thread.currentThread().join();
         }

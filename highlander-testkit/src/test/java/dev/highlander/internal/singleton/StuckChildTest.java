@@ -124,7 +124,7 @@ class StuckChildTest {
 
     @Test
     void a_call_that_survives_its_abort_delays_the_halt_no_longer_than_a_blocked_kill_does() {
-        var unused = beginReprieveInAbortedCall();
+        var _ = beginReprieveInAbortedCall();
 
         time.advance(ofMillis(500));
 

@@ -91,8 +91,7 @@ final class CostNode implements AutoCloseable {
                     task, new LockConfiguration(Instant.now(), job, Duration.ofMinutes(5), Duration.ofSeconds(3)));
             lockAtNextTick(locks, timer, job);
         };
-        var unused =
-                timer.schedule(attempt, Duration.between(Instant.now(), tick).toNanos(), TimeUnit.NANOSECONDS);
+        var _ = timer.schedule(attempt, Duration.between(Instant.now(), tick).toNanos(), TimeUnit.NANOSECONDS);
     }
 
     void startDbScheduler() {

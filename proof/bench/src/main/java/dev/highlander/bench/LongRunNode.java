@@ -44,7 +44,7 @@ public final class LongRunNode {
 
     private static void highlander(String name, String url, LineLog log) {
         Highlander highlander = Highlander.connect(LockSettings.of(url).node(Node.named(name)));
-        var unused = highlander.schedule("job", Schedule.cron(CRON), run -> work(log));
+        var _ = highlander.schedule("job", Schedule.cron(CRON), run -> work(log));
         TickNode.tellWhenReady(highlander, log);
     }
 
@@ -55,7 +55,7 @@ public final class LongRunNode {
         ThreadPoolTaskScheduler scheduler = new ThreadPoolTaskScheduler();
         scheduler.initialize();
         Runnable task = () -> work(log);
-        var unused = scheduler.schedule(
+        var _ = scheduler.schedule(
                 () -> locking.executeWithLock(task, new LockConfiguration(Instant.now(), "job", locked, locked)),
                 new CronTrigger("0 " + CRON, ZoneOffset.UTC));
         log.add(Line.Kind.READY, 0);

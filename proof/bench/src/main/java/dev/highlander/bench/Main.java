@@ -59,7 +59,7 @@ public final class Main {
             about 25 minutes. With words, only the rows whose title contains one of them.
 
             keys: what 1, 10, 100, 1000 and 10000 keys (or those numbers of them) cost three nodes, and how long it takes
-            until all of them run elsewhere. Some eight minutes. More than 20000 need Java 21.
+            until all of them run elsewhere. Some eight minutes.
 
             items: the throughput of Term.forEach and of invokeAll, with items of 1 ms on eight threads. N rounds, 10 unless
             given, which takes two minutes.

@@ -31,21 +31,6 @@ import org.apache.pekko.cluster.typed.SingletonActor;
  * resolver, {@code keep-majority}.
  */
 public final class PekkoNode {
-    private static final String SETTINGS = """
-            pekko {
-              loglevel = ERROR
-              stdout-loglevel = ERROR
-              actor.provider = cluster
-              remote.artery.canonical { hostname = "127.0.0.1", port = 0 }
-              cluster {
-                downing-provider-class = "org.apache.pekko.cluster.sbr.SplitBrainResolverProvider"
-                split-brain-resolver.stable-after = %d ms
-                seed-node-timeout = 1 s
-                retry-unsuccessful-join-after = 1 s
-              }
-            }
-            """;
-
     private final NodeArguments arguments;
     private final Job job;
     private final LineLog log;
@@ -70,9 +55,25 @@ public final class PekkoNode {
         new CountDownLatch(1).await();
     }
 
+    private String settings() {
+ return """
+            pekko {
+              loglevel = ERROR
+              stdout-loglevel = ERROR
+              actor.provider = cluster
+              remote.artery.canonical { hostname = "127.0.0.1", port = 0 }
+              cluster {
+                downing-provider-class = "org.apache.pekko.cluster.sbr.SplitBrainResolverProvider"
+                split-brain-resolver.stable-after = %d ms
+                seed-node-timeout = 1 s
+                retry-unsuccessful-join-after = 1 s
+              }
+            }
+            """.formatted(arguments.lease().length().toMillis());
+}
+
     private ActorSystem<Void> takePart() throws IOException {
-        Config config = ConfigFactory.parseString(
-                        SETTINGS.formatted(arguments.lease().length().toMillis()))
+        Config config = ConfigFactory.parseString(settings())
                 .withFallback(ConfigFactory.load());
         ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "bench", config);
         Cluster cluster = Cluster.get(Adapter.toClassic(system));

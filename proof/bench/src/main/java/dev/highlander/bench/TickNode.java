@@ -87,13 +87,13 @@ public final class TickNode {
                     Timetable.cron(job),
                     after -> Optional.of(
                             Instant.ofEpochMilli(Timetable.latestTick(job, after.toEpochMilli()) + PERIOD)));
-            var unused = highlander.schedule(Timetable.name(job), schedule, run -> work(job, run.term()::ensureHeld));
+            var _ = highlander.schedule(Timetable.name(job), schedule, run -> work(job, run.term()::ensureHeld));
         });
         tellWhenReady(highlander, log);
     }
 
     static void tellWhenReady(Highlander highlander, LineLog log) {
-        var unused = highlander.locks().listen(condition -> tellIfReady(highlander, log));
+        var _ = highlander.locks().listen(condition -> tellIfReady(highlander, log));
         tellIfReady(highlander, log);
     }
 
@@ -116,7 +116,7 @@ public final class TickNode {
         Runtime.getRuntime().addShutdownHook(new Thread(scheduler::shutdown));
         IntStream.range(0, JOBS).forEach(job -> {
             Runnable task = () -> work(job, LockAssert::assertLocked);
-            var unused = scheduler.schedule(
+            var _ = scheduler.schedule(
                     () -> locking.executeWithLock(
                             task, new LockConfiguration(Instant.now(), Timetable.name(job), locked, locked)),
                     new CronTrigger(Timetable.cron(job), ZoneOffset.UTC));

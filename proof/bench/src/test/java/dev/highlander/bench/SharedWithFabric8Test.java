@@ -53,7 +53,7 @@ class SharedWithFabric8Test {
             assertNext("first leads");
             CompletableFuture<?> second;
             try (Highlander node = Highlander.connect(tenant.url() + "&share=relay:leader")) {
-                var unused = node.run("relay", term -> {
+                var _ = node.run("relay", term -> {
                     events.add("child starts");
                     try {
                         new CountDownLatch(1).await();
@@ -101,7 +101,7 @@ class SharedWithFabric8Test {
     /** These heartbeats take longer than either side waits for a Lease that stands still. */
     private void assertNothingChanges(Highlander node) throws InterruptedException {
         CountDownLatch checks = new CountDownLatch(14);
-        var unused = node.locks().listenToChecks(check -> checks.countDown());
+        var _ = node.locks().listenToChecks(check -> checks.countDown());
         assertThat(checks.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
         assertThat(events).isEmpty();
     }

@@ -158,7 +158,7 @@ class PromisedJobsTest {
             JobRecords store = files.jobRecords();
             store.replace(record.id(), "", record.content());
 
-            var unused = RecordChain.read(store, record.key(), "renamed", () -> Optional.of(record.id()), id -> false)
+            var _ = RecordChain.read(store, record.key(), "renamed", () -> Optional.of(record.id()), id -> false)
                     .write(store, record, "", new Stamp(7, 3, "0a1b2c3d"));
 
             Promises.in("renamed-jobs.txt").areExactly(lines(store.readAll()));
@@ -179,8 +179,7 @@ class PromisedJobsTest {
                     .ignoreExceptions() // until the node has connected
                     .until(
                             () -> {
-                                var unused =
-                                        anna.change(Request.pause("mail relay").force(), DirectorySnapshot.NONE);
+                                var _ = anna.change(Request.pause("mail relay").force(), DirectorySnapshot.NONE);
                                 return database.rows("highlander_jobs", Map.of()).stream()
                                         .filter(row -> row.contains("anna"))
                                         .map(row -> row.replaceFirst(
@@ -249,7 +248,7 @@ class PromisedJobsTest {
                         () -> {
                             OutputStore store =
                                     OutputStore.beside(locks.jobRecords()).orElseThrow();
-                            var unused = store.replace(KEY, "", "a-version", output.encoded());
+                            var _ = store.replace(KEY, "", "a-version", output.encoded());
                             return LastOutput.read(store, KEY);
                         },
                         Optional::isPresent);

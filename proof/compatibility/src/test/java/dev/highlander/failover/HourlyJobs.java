@@ -42,12 +42,12 @@ final class HourlyJobs {
     /** No interrupt ends this read, so a stop of the run would halt the JVM. */
     static void call(int port) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            var unused = socket.getInputStream().readAllBytes();
+            var _ = socket.getInputStream().readAllBytes();
         }
     }
 
     static void endWithTheTest() throws IOException {
-        var unused = System.in.readAllBytes();
+        var _ = System.in.readAllBytes();
         Runtime.getRuntime().halt(0);
     }
 

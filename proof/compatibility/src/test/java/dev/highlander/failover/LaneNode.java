@@ -74,7 +74,7 @@ final class LaneNode {
             if (isDone) {
                 return;
             }
-            var unused = Thread.interrupted();
+            var _ = Thread.interrupted();
             LockSupport.parkNanos(100_000_000);
         }
     }

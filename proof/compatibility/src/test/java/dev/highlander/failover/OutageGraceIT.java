@@ -105,7 +105,7 @@ class OutageGraceIT {
                 Files.writeString(Path.of(arguments[1], "ran"), "");
                 new CountDownLatch(1).await();
             });
-            var unused = Executors.newSingleThreadExecutor().submit(() -> {
+            var _ = Executors.newSingleThreadExecutor().submit(() -> {
                 while (singleton.settling().orElse(Duration.ZERO).toMinutes() == 0) {
                     LockSupport.parkNanos(200_000_000);
                 }

@@ -149,7 +149,7 @@ class RestartIT {
             System.setProperty("highlander.log.level", "INFO"); // the jar of the command brings its own log
             Highlander highlander =
                     Highlander.connect(LockSettings.of(arguments[0]).namespace(new Namespace(arguments[1])));
-            var unused = highlander.schedule("outbox", Schedule.fixedDelay(Duration.ofSeconds(2)), run -> {
+            var _ = highlander.schedule("outbox", Schedule.fixedDelay(Duration.ofSeconds(2)), run -> {
                 Files.writeString(Path.of(arguments[2] + ".ran"), "");
                 new CountDownLatch(1).await();
             });

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * The application's framework chooses the driver and the other libraries, while Highlander is compiled with the newest ones. These
- * tests use the first release of each line of Spring Boot, and the first with read-only endpoints, with all that they bring.
+ * tests use the oldest releases of Boot 3 and Boot 4 that the starter accepts, with all that they bring.
  */
 @Tag("thorough")
 @DisabledOnOs(OS.WINDOWS)
@@ -44,34 +44,18 @@ class OldestLibrariesIT {
     private Path directory;
 
     @Test
-    void boot_3_1_is_refused_with_the_versions_that_work() throws Exception {
-        assertThat(run(application(classPath("3.1.12")), 1)).contains("Spring Boot 3.2", "3.1.12");
-    }
-
-    /** Boot has no read-only access before 3.4, so an exposed endpoint would take a pause from everybody. */
-    @Test
-    void boot_3_2_0_and_the_oldest_driver_work_and_the_endpoint_takes_no_pause() throws Exception {
-        // Each of these is used only after a check that it exists.
-        List<String> newer = List.of(
-                "/EndpointPage uses",
-                "$WithAccess uses",
-                "/MongoUrl uses",
-                ".isClosed ",
-                ".getAttributes ",
-                ".setPreferQueryMode ");
-
-        assertThat(check("3.2.0", "spring/boot-3", "postgresql-42.6.0.jar", newer))
-                .contains("no write operations");
+    void boot_3_4_3_is_refused_with_the_versions_that_work() throws Exception {
+        assertThat(run(application(classPath("3.4.3")), 1)).contains("Spring Boot 3.4.4", "3.4.3");
     }
 
     @Test
-    void boot_3_4_0_works() throws Exception {
-        check("3.4.0", "spring/boot-3", "postgresql-42.7.4.jar", List.of());
+    void boot_3_4_4_works() throws Exception {
+        check("3.4.4", "spring/boot-3", "postgresql-42.7.5.jar");
     }
 
     @Test
     void boot_4_0_0_works() throws Exception {
-        check("4.0.0", "spring/boot-4", "postgresql-42.7.8.jar", List.of());
+        check("4.0.0", "spring/boot-4", "postgresql-42.7.8.jar");
     }
 
     private List<String> classPath(String boot) throws Exception {
@@ -80,8 +64,7 @@ class OldestLibrariesIT {
         return path;
     }
 
-    /** Returns the output of the application. {@code mayLack} has parts of the references that need a newer library. */
-    private String check(String boot, String line, String driver, List<String> mayLack) throws Exception {
+    private void check(String boot, String line, String driver) throws Exception {
         List<String> path = classPath(boot);
         assertThat(path).anyMatch(jar -> jar.endsWith(driver));
 
@@ -91,10 +74,8 @@ class OldestLibrariesIT {
         withOptional.add(classes("services/store").toString());
         withOptional.add(classes("services/redis").toString());
         withOptional.add(classes("services/mongodb").toString());
-        assertThat(missing(withOptional, withLibraries))
-                .allMatch(use -> mayLack.stream().anyMatch(use::contains));
-        String output = run(application(path), 0);
-        assertThat(output)
+        assertThat(missing(withOptional, withLibraries)).isEmpty();
+        assertThat(run(application(path), 0))
                 .containsPattern("(?m)^highlander/reports: .*\"key\":\"reports\"")
                 .containsPattern("(?m)^pause: 405")
                 .containsPattern("(?m)^step-down: 405")
@@ -103,7 +84,6 @@ class OldestLibrariesIT {
                 .containsPattern("(?m)^metrics: .*\"highlander.held\"")
                 .containsPattern("(?m)^directory: .*reports")
                 .containsPattern("(?m)^require_auth: PGREQUIREAUTH .* pgjdbc 42.7.11 or newer");
-        return output;
     }
 
     private static Path classes(String module) {

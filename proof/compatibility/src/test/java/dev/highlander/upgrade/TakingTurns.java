@@ -44,7 +44,7 @@ class TakingTurns {
 
     private static void endWithTheTest() {
         try {
-            var unused = System.in.readAllBytes();
+            var _ = System.in.readAllBytes();
         } catch (IOException e) {
             System.out.println(e);
         }

@@ -31,7 +31,7 @@ class CamelTest extends ComponentContract {
 
     /** Other code stops the route without waiting for this exchange, which then ends with an error. */
     private static void die(String id, CamelContext camel) {
-        var unused = Executors.newSingleThreadExecutor().submit(() -> {
+        var _ = Executors.newSingleThreadExecutor().submit(() -> {
             camel.getRouteController().stopRoute(id);
             return null;
         });

@@ -35,7 +35,7 @@ class MqttTest extends ComponentContract {
         Awaitility.await().atMost(Duration.ofMinutes(1)).ignoreExceptions().untilAsserted(sender::connect);
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
         closedAfterAll(timer::shutdownNow);
-        var unused = timer.scheduleWithFixedDelay(() -> send(sender), 0, 1, TimeUnit.SECONDS);
+        var _ = timer.scheduleWithFixedDelay(() -> send(sender), 0, 1, TimeUnit.SECONDS);
         return List.of(url);
     }
 

@@ -25,8 +25,6 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
-import org.junit.jupiter.api.condition.JRE;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -102,7 +100,6 @@ class DatabaseCostTest {
 
     @Test
     @Order(4)
-    @EnabledForJreRange(min = JRE.JAVA_21)
     void on_virtual_threads() throws Exception {
         compare("virtual threads", server.url(), Workloads::all, TIME, "spring.threads.virtual.enabled=true");
     }

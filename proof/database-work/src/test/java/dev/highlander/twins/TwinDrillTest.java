@@ -117,9 +117,6 @@ class TwinDrillTest {
                         required("drills.released"),
                         logs.toString(),
                         scratch.toString())));
-        if (scenario.setup() == Setup.VIRTUAL_THREADS) {
-            command.set(0, required("drills.java21"));
-        }
         command.add(1, "-Dhighlander.drills=short"); // without fsync, which could stall a heartbeat
         command.addAll(0, List.of("unshare", "--net"));
         return NodeProcess.start("drill", Files.createDirectories(logs).resolve("drill.out"), command);

@@ -61,7 +61,7 @@ record Chapter(PostgresServer server, Lease lease, List<Fault> story, Narrator n
     private void play(Cluster cluster, Drill drill) throws InterruptedException {
         ScheduledExecutorService ticker = Executors.newSingleThreadScheduledExecutor();
         try {
-            var unused = ticker.scheduleAtFixedRate(narrator::tick, 1, 1, TimeUnit.SECONDS);
+            var _ = ticker.scheduleAtFixedRate(narrator::tick, 1, 1, TimeUnit.SECONDS);
             for (Fault fault : story) {
                 cluster.awaitCalm(LIMIT);
                 MachineClock.until(MachineClock.nanos() + PEACE);

@@ -152,7 +152,7 @@ final class ClusterDemo {
                     .node(Node.named(place.name));
             ClusterLocks locks = builder.quorum(quorum).join(cluster);
             AtomicInteger receipts = new AtomicInteger();
-            var unused = locks.listenToOverlaps(overlap -> receipt(place.name, receipts, overlap));
+            var _ = locks.listenToOverlaps(overlap -> receipt(place.name, receipts, overlap));
             Highlander highlander = Highlander.with(locks)
                     .whenStuck(WhenStuck.REPORT)
                     .withoutShutdownHook()
@@ -160,7 +160,7 @@ final class ClusterDemo {
             Singleton job = highlander.start(highlander.task("job", term -> new CountDownLatch(1).await()));
             members.add(new Member(place, locks, job, receipts));
         }
-        boolean unused = awaitThat(() -> members.stream().allMatch(member -> member.locks.members() == NODES));
+        boolean _ = awaitThat(() -> members.stream().allMatch(member -> member.locks.members() == NODES));
     }
 
     private void changed(Transition transition) {
@@ -214,7 +214,7 @@ final class ClusterDemo {
 
     /** Waits until {@code count} members run the loop, and returns them. */
     private List<Member> await(int count) throws InterruptedException {
-        boolean unused = awaitThat(() -> members.stream().filter(Member::runs).count() == count);
+        boolean _ = awaitThat(() -> members.stream().filter(Member::runs).count() == count);
         return members.stream().filter(Member::runs).toList();
     }
 
@@ -225,7 +225,7 @@ final class ClusterDemo {
                 paper.line(Ink.BAD, "timed out: the next step did not happen within " + TIMEOUT_SECONDS + " s");
                 return false;
             }
-            Object unused = news.poll(200, TimeUnit.MILLISECONDS);
+            Object _ = news.poll(200, TimeUnit.MILLISECONDS);
         }
         return true;
     }

@@ -116,7 +116,7 @@ final class FaultPanel implements AutoCloseable {
                         case FREEZE -> " is frozen (SIGSTOP)";
                         case CUT -> " is cut off from the database";
                     });
-            var unused = healer.schedule(() -> heal(node, mishap), healsAfter.toMillis(), TimeUnit.MILLISECONDS);
+            var _ = healer.schedule(() -> heal(node, mishap), healsAfter.toMillis(), TimeUnit.MILLISECONDS);
         }
     }
 

@@ -155,7 +155,7 @@ final class Stage implements AutoCloseable {
                         file(own).toString()));
         Process process = builder.start();
         processes.put(name, process);
-        AutoCloseable unused = belongings.keep(() -> kill(process));
+        AutoCloseable _ = belongings.keep(() -> kill(process));
     }
 
     private static void kill(Process process) {

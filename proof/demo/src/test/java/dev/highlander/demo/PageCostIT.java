@@ -75,7 +75,7 @@ class PageCostIT {
         ScheduledExecutorService asking = Executors.newScheduledThreadPool(viewers);
         try (Connection connection = stage.server().connect("postgres")) {
             for (int i = 0; i < viewers; i++) {
-                var unused = asking.scheduleWithFixedDelay(
+                var _ = asking.scheduleWithFixedDelay(
                         () -> assertThatNoException().isThrownBy(() -> stage.await("an answer", state -> true)),
                         0,
                         1,

@@ -359,7 +359,7 @@ public final class AgentDrill implements AutoCloseable {
         return IntStream.range(0, agents.size())
                 .mapToObj(i -> agents.get((first + i) % agents.size()))
                 .filter(agent -> on(agent).anyMatch(log -> log.tick.isEmpty()))
-                .max(Comparator.comparing(
+                .max(Comparator.comparingLong(
                         agent -> on(agent).filter(log -> log.tick.isPresent()).count()))
                 .orElseThrow();
     }
@@ -488,7 +488,7 @@ public final class AgentDrill implements AutoCloseable {
     private void read() throws IOException {
         try (Stream<Path> files = Files.list(lines)) {
             for (Path file : files.toList()) {
-                var unused = logs.computeIfAbsent(file, Log::of).tail.readOn();
+                var _ = logs.computeIfAbsent(file, Log::of).tail.readOn();
             }
         }
     }

@@ -80,7 +80,7 @@ public final class DrillNode {
             singletons.add(highlander.start(child(highlander, "job-" + i)));
         }
         synchronized (this) { // A newer condition is told after this one.
-            var unused = locks.listen(this::tellCondition);
+            var _ = locks.listen(this::tellCondition);
             tellCondition(locks.condition());
         }
         Orders.obey(order -> singletons.forEach(singleton -> singleton.stepDown(STAND_ASIDE)));

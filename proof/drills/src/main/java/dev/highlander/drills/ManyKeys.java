@@ -95,10 +95,10 @@ public final class ManyKeys implements AutoCloseable {
         int[] numbers = args.length == 0
                 ? KEYS
                 : Arrays.stream(args).mapToInt(Integer::parseInt).toArray();
-        if (!Virtual.THERE && Arrays.stream(numbers).max().orElse(0) > MAX_PLATFORM_THREADS) {
+        if (!Virtual.IS_ON && Arrays.stream(numbers).max().orElse(0) > MAX_PLATFORM_THREADS) {
             System.err.println(
-                    "Use Java 21 or newer for more than " + MAX_PLATFORM_THREADS
-                            + " keys. Before, each key needs a thread of the operating system, and this machine may have no room for so many.");
+                    "Use virtual threads for more than " + MAX_PLATFORM_THREADS
+                            + " keys. Otherwise each key needs a thread of the operating system, and this machine may have no room for so many.");
             System.exit(69);
         }
         run(numbers, 20, Files.createTempDirectory("many-keys"));

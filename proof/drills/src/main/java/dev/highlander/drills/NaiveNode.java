@@ -49,7 +49,7 @@ public final class NaiveNode {
     private void unlockBeforeExit() {
         this.yield.release();
         try {
-            boolean unused = unlocked.await(1, TimeUnit.SECONDS);
+            boolean _ = unlocked.await(1, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -47,7 +47,7 @@ public final class Signals {
 
     /** To several processes, almost at once. Some of them may have ended meanwhile. */
     static void sendAll(String signal, long... processes) {
-        String unused = SHELL.order(
+        String _ = SHELL.order(
                 signal, LongStream.of(processes).mapToObj(Long::toString).collect(Collectors.joining(" ")));
     }
 

@@ -50,7 +50,7 @@ final class Tail {
         }
         fresh.forEach(this::note);
         lines.addAll(fresh);
-        return fresh;
+        return List.copyOf(fresh);
     }
 
     private void note(Line line) {

@@ -6,27 +6,16 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadFactory;
 
-/** Virtual threads, which Java has from 21 on; platform threads before, or with {@code -Ddrills.threads=platform}. */
+/** Virtual threads, or platform threads with {@code -Ddrills.threads=platform}. */
 final class Virtual {
-    static final boolean THERE =
-            Runtime.version().feature() >= 21 && !"platform".equals(System.getProperty("drills.threads"));
+    static final boolean IS_ON = !"platform".equals(System.getProperty("drills.threads"));
 
-    static final String KIND = THERE ? "virtual threads" : "platform threads";
+    static final String KIND = IS_ON ? "virtual threads" : "platform threads";
 
     private Virtual() {}
 
     static ThreadFactory threads() {
-        if (!THERE) {
-            return Thread::new;
-        }
-        try {
-            Object builder = Thread.class.getMethod("ofVirtual").invoke(null);
-            return (ThreadFactory) Class.forName("java.lang.Thread$Builder")
-                    .getMethod("factory")
-                    .invoke(builder);
-        } catch (ReflectiveOperationException e) {
-            throw new DrillException("This Java has no virtual threads after all.", e);
-        }
+        return IS_ON ? Thread.ofVirtual().factory() : Thread::new;
     }
 
     /** How many nanoseconds it takes until so many run; they end before this returns. */

@@ -32,7 +32,7 @@ public final class Watch implements AutoCloseable {
     /** Tells {@code listener} each line and the process that wrote it, soon after it was written. */
     Watch(Listener listener) {
         this.listener = listener;
-        var unused = reader.scheduleWithFixedDelay(this::look, 0, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = reader.scheduleWithFixedDelay(this::look, 0, LOOK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     void follow(NodeProcess process) {

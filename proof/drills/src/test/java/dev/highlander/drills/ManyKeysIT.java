@@ -15,7 +15,7 @@ class ManyKeysIT {
     private static final int MAX_STANDBY_BYTES = 3584;
 
     /** A virtual thread keeps its stack on the heap. */
-    private static final int MAX_HOLDER_BYTES = Virtual.THERE ? 9728 : 7168;
+    private static final int MAX_HOLDER_BYTES = Virtual.IS_ON ? 9728 : 7168;
 
     /** Also prints the times, which mean something only on an idle machine. */
     @Test

@@ -20,7 +20,7 @@ final class Pace implements AutoCloseable {
     private volatile long due = MachineClock.nanos();
 
     Pace(SweepSetUp setUp) {
-        var unused = timer.scheduleWithFixedDelay(() -> ask(setUp), 0, INTERVAL, TimeUnit.NANOSECONDS);
+        var _ = timer.scheduleWithFixedDelay(() -> ask(setUp), 0, INTERVAL, TimeUnit.NANOSECONDS);
     }
 
     private void ask(SweepSetUp setUp) {

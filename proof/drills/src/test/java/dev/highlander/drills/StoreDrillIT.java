@@ -189,7 +189,7 @@ class StoreDrillIT {
                 Highlander neighbour = neighbour(site, lease);
                 Cluster cluster = Cluster.start(site, setup, Listener.none())) {
             // A site strikes the key whose name comes first.
-            var unused = neighbour.run("zz-neighbour", term -> new CountDownLatch(1).await());
+            var _ = neighbour.run("zz-neighbour", term -> new CountDownLatch(1).await());
             try {
                 Drill.on(cluster, seed)
                         .afterCalmOf(CERTIFICATES ? lease.heartbeat() : 0)

@@ -29,7 +29,7 @@ final class SweepNode {
         this.copies = copies;
         relay = new Relay(setUp.port(), setUp::format, line -> log.accept(name + ": " + line));
         locks = setUp.open(relay.port(), database, namespace, Node.named(name));
-        var unused = locks.listen(condition -> log.accept(name + " is " + condition));
+        var _ = locks.listen(condition -> log.accept(name + " is " + condition));
         // A halt would end the whole sweep. A child that stops too late shows as a second copy.
         highlander = Highlander.with(locks).whenStuck(WhenStuck.REPORT).withoutShutdownHook();
     }

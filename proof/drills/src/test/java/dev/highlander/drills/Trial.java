@@ -147,7 +147,7 @@ final class Trial {
             Future<?> played = threads.submit(this::play);
             await(() -> relay.cutAt().isPresent() || played.isDone(), 2 * TIMEOUT);
             await(() -> relay.cutAt().isPresent(), SweepSetUp.LEASE.nanos());
-            List<Point> unused = relay.stopWatching();
+            List<Point> _ = relay.stopWatching();
             result = relay.cutAt().isPresent()
                     ? judge(victim, healthySince(relay.cutAt().getAsLong()), played)
                     : new Result(Outcome.MISSED, 0, 0, "");

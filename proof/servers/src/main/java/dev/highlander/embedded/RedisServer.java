@@ -132,23 +132,21 @@ public final class RedisServer implements LocalServer {
     private static String reply(InputStream in) throws IOException {
         String line = line(in);
         String rest = line.substring(1);
-        switch (line.charAt(0)) {
+        return switch (line.charAt(0)) {
             case '-' -> throw new IOException(rest);
             case '$' -> {
                 int length = Integer.parseInt(rest);
-                return length < 0 ? "" : new String(in.readNBytes(length + 2), 0, length, UTF_8);
+                yield length < 0 ? "" : new String(in.readNBytes(length + 2), 0, length, UTF_8);
             }
             case '*' -> {
                 List<String> parts = new ArrayList<>();
                 for (int left = Integer.parseInt(rest); left > 0; left--) {
                     parts.add(reply(in));
                 }
-                return String.join("\n", parts);
+                yield String.join("\n", parts);
             }
-            default -> {
-                return rest;
-            }
-        }
+            default -> rest;
+        };
     }
 
     private static String line(InputStream in) throws IOException {

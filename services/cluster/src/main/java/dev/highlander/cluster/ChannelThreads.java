@@ -2,7 +2,6 @@ package dev.highlander.cluster;
 
 import org.jgroups.protocols.TP;
 import org.jgroups.util.DefaultThreadFactory;
-import org.jgroups.util.ThreadCreator;
 
 /** Creates a channel's threads as daemons, as the other lock services do. A process whose {@code main} has failed must end. */
 final class ChannelThreads extends DefaultThreadFactory {
@@ -12,7 +11,7 @@ final class ChannelThreads extends DefaultThreadFactory {
 
     /** Call this before the transport is initialized. JGroups prefers virtual threads, which are daemons already. */
     static void giveTo(TP transport) {
-        if (!transport.useVirtualThreads() || !ThreadCreator.hasVirtualThreads()) {
+        if (!transport.useVirtualThreads()) {
             transport.setThreadFactory(new ChannelThreads());
         }
     }
@@ -20,9 +19,8 @@ final class ChannelThreads extends DefaultThreadFactory {
     @Override
     protected Thread newThread(Runnable work, String name, String address, String cluster) {
         return new Thread(work, super.newThread(work, name, address, cluster).getName()) {
-            /**
-             * Sets the daemon flag as late as possible, because JGroups clears it on some of the threads that it gets from here.
-             */
+            // Sets the daemon flag as late as possible, because JGroups clears it on some of the threads that it gets
+            // from here.
             @Override
             public synchronized void start() {
                 setDaemon(true);

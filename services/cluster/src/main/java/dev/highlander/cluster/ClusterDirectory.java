@@ -96,7 +96,7 @@ final class ClusterDirectory {
         Map<HostPort, FutureTask<A>> asked = new LinkedHashMap<>();
         for (HostPort member : some) {
             FutureTask<A> task = new FutureTask<>(() -> question.ask(member));
-            var unused = Time.system().fork("highlander-asks " + member, task);
+            var _ = Time.system().fork("highlander-asks " + member, task);
             asked.put(member, task);
         }
         asked.forEach((member, task) -> {

@@ -134,7 +134,7 @@ final class ClusterSession {
 
     CompletableFuture<Optional<Holder>> holder(Key key) {
         CompletableFuture<Optional<Holder>> answer = new CompletableFuture<>();
-        var unused = finished.thenRun(
+        var _ = finished.thenRun(
                 () -> answer.completeExceptionally(new IllegalStateException("These locks are closed.")));
         work.execute(() -> {
             if (outside) {

@@ -271,7 +271,7 @@ final class Connections extends TCP {
         present = members;
         Set<Connection> earlier = new HashSet<>();
         srv.forAllConnections((to, connection) -> earlier.add(connection));
-        var unused = getTimer().schedule(() -> closeOthers(earlier), LAST_MESSAGES_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = getTimer().schedule(() -> closeOthers(earlier), LAST_MESSAGES_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Spares a later connection, because its node may be joining. Without an answer, that node would form a cluster of its own. */

@@ -50,6 +50,7 @@ final class Link implements Receiver, ChannelListener {
     }
 
     /** Leaves the cluster, and blocks until that is done. */
+    @SuppressWarnings("ReferenceEquality")
     void close() {
         below.removeChannelListener(this);
         if (channel == below || opened) {

@@ -258,7 +258,7 @@ class ClusterOverTcpTest {
         Waiter waiter = claim(second);
         List<Integer> views = new CopyOnWriteArrayList<>();
         // Listeners hear of a view after members() has changed, but before this answer.
-        var unused = first.holder(KEY).toCompletableFuture().get(120, TimeUnit.SECONDS);
+        var _ = first.holder(KEY).toCompletableFuture().get(120, TimeUnit.SECONDS);
         first.listenToMembers(views::add);
         String known = "127.0.0.1:" + ports.get(1);
         ClusterBuilder outside = ClusterLocks.builder().peers(known);

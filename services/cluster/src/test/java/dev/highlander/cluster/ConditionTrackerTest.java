@@ -35,7 +35,7 @@ class ConditionTrackerTest {
         troubles.alone(Level.ERROR, ALONE);
         assertThat(logged.texts).containsExactly(ALONE.toString());
 
-        Condition unused = troubles.condition(2, 0, Condition.ready());
+        Condition _ = troubles.condition(2, 0, Condition.ready());
         troubles.alone(Level.ERROR, ALONE);
 
         assertThat(logged.texts).containsExactly(ALONE.toString(), ALONE.toString());

@@ -140,7 +140,7 @@ class DnsDiscoveryTest {
             CountDownLatch due = new CountDownLatch(1);
             TimeScheduler timer = channel.getProtocolStack().getTransport().getTimer();
 
-            var unused = timer.schedule(due::countDown, 1, TimeUnit.MILLISECONDS, false);
+            var _ = timer.schedule(due::countDown, 1, TimeUnit.MILLISECONDS, false);
 
             assertThat(due.await(120, TimeUnit.SECONDS)).isTrue();
         } finally {

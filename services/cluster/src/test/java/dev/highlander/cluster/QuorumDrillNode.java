@@ -45,7 +45,7 @@ final class QuorumDrillNode {
                     if (Duration.between(last, Instant.now()).compareTo(FROZEN) > 0) {
                         NodeProcess.say("STRAY job"); // The last check was before this step.
                     }
-                    var unused = never.await(3, TimeUnit.MILLISECONDS); // The process was frozen between two steps.
+                    var _ = never.await(3, TimeUnit.MILLISECONDS); // The process was frozen between two steps.
                 }
             } finally {
                 NodeProcess.say("STOP job", last);

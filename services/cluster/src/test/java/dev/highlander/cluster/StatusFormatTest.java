@@ -88,7 +88,7 @@ class StatusFormatTest {
             int length = 8 + random.nextInt(bytes.length - 7);
             for (boolean asked : new boolean[] {true, false}) {
                 try {
-                    Object unused = asked
+                    Object _ = asked
                             ? member.readQuestion(bytes, 0, length)
                             : member.readAnswer(ID, StatusFormat::status, bytes, 0, length);
                 } catch (ProtocolException e) {

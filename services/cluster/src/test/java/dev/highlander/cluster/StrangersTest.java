@@ -175,7 +175,7 @@ class StrangersTest {
         Waiter next = new Waiter(other, Key.of("job"));
         for (ClusterLocks each : List.of(one, other)) {
             // Listeners hear of a view after members() has changed, but before this answer.
-            var unused = each.holder(Key.of("job")).toCompletableFuture().get(120, TimeUnit.SECONDS);
+            var _ = each.holder(Key.of("job")).toCompletableFuture().get(120, TimeUnit.SECONDS);
             opened.add(each.listenToMembers(views::add));
         }
 

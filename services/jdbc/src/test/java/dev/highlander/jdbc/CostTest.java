@@ -100,7 +100,7 @@ final class CostTest {
     /** A node names its application after the check that follows a claim. All nodes read that message until it is deleted. */
     private static void awaitQuiet(JdbcLocks newcomer, String url) throws SQLException {
         AtomicLong checks = new AtomicLong();
-        var unused = newcomer.listenToChecks(check -> checks.incrementAndGet());
+        var _ = newcomer.listenToChecks(check -> checks.incrementAndGet());
         await().atMost(LIMIT).until(() -> checks.get() >= 4);
         try (Connection connection = DriverManager.getConnection(url);
                 PreparedStatement messages = connection.prepareStatement("select 1 from highlander_message")) {

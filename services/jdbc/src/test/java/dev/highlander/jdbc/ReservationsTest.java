@@ -149,7 +149,7 @@ final class ReservationsTest {
             execute(url, "update highlander_key set holder = 'a deleted life'");
             Claimed last = new Claimed(first, "backup");
             Hold hold = last.await();
-            var unused = shelf(first).read(IDS); // a proof arrives before the next answer
+            var _ = shelf(first).read(IDS); // a proof arrives before the next answer
             assertThat(hold.hasSeenEndOf(next.await().token())).isFalse();
             next.end();
             last.end();

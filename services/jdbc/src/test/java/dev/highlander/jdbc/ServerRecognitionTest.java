@@ -176,7 +176,7 @@ final class ServerRecognitionTest {
             }
 
             List<String> heard = new CopyOnWriteArrayList<>();
-            var unused = locks.messages().orElseThrow().listen(heard::add);
+            var _ = locks.messages().orElseThrow().listen(heard::add);
             names.forEach(locks.messages().orElseThrow()::send);
             await().atMost(Duration.ofMinutes(1)).until(() -> heard.containsAll(names));
         }
@@ -191,7 +191,7 @@ final class ServerRecognitionTest {
             String url = Nodes.settled(server.url());
             for (int i = 0; i < 12; i++) {
                 String report = "create table report" + i + " as select sleep(600) as total";
-                var unused = reports.submit(() -> {
+                var _ = reports.submit(() -> {
                     Administrator.execute(url, report);
                     return report;
                 });

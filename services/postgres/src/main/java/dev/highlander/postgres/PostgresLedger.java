@@ -158,7 +158,7 @@ public final class PostgresLedger {
                 throw e;
             }
         }
-        return last;
+        return Map.copyOf(last);
     }
 
     private record Held(LockId lock, LedgerTerm term) {}

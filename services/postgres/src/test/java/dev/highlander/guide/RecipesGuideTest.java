@@ -70,7 +70,7 @@ class RecipesGuideTest {
         OutboxRelay relay = new OutboxRelay(database, (id, message) -> published.add(message));
 
         execute("insert into outbox (message) values ('first'), ('second')");
-        var unused = run(relay, newer);
+        var _ = run(relay, newer);
         assertThat(published.poll(2, TimeUnit.MINUTES)).isEqualTo("first");
         assertThat(published.poll(2, TimeUnit.MINUTES)).isEqualTo("second");
         stopRelays();
@@ -109,7 +109,7 @@ class RecipesGuideTest {
                 }),
                 older);
         assertThat(frozen.await(2, TimeUnit.MINUTES)).isTrue();
-        var unused = run(new OutboxRelay(database, (id, message) -> published.add(message)), newer);
+        var _ = run(new OutboxRelay(database, (id, message) -> published.add(message)), newer);
         assertThat(published.poll(2, TimeUnit.MINUTES)).isEqualTo("hello");
         resumed.countDown();
 

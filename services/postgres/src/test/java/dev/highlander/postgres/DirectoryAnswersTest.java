@@ -151,7 +151,7 @@ final class DirectoryAnswersTest {
         try (Highlander node =
                 Highlander.with(nodes.open("a")).withoutShutdownHook().whenStuck(WhenStuck.REPORT)) {
             for (int i = 0; i < count; i++) {
-                var unused = node.start(ChildSpec.service("tenant-" + i, () -> () -> {}));
+                var _ = node.start(ChildSpec.service("tenant-" + i, () -> () -> {}));
             }
 
             await().atMost(Nodes.TIMEOUT)

@@ -293,7 +293,7 @@ final class JobTableTest {
         try (Highlander second = scheduling(node(), "report")) {
             soon().until(() -> second.status().standstills().size() == 1);
             assertThat(second.jobs().get(0).counts()).isEmpty();
-            var unused = second.request(Request.resume("report").force());
+            var _ = second.request(Request.resume("report").force());
             soon().until(() -> database.ask(copies).isEmpty());
         }
     }

@@ -171,7 +171,7 @@ public final class Nodes implements AutoCloseable {
     }
 
     public static void awaitReady(PostgresLocks on) throws Exception {
-        Condition unused = await(on, condition -> condition.phase() == Condition.Phase.READY);
+        Condition _ = await(on, condition -> condition.phase() == Condition.Phase.READY);
     }
 
     static Condition.Problem awaitProblem(PostgresLocks on) throws Exception {
@@ -203,8 +203,8 @@ public final class Nodes implements AutoCloseable {
 
     /** By a name that no other test uses: it may run at the same time, on the same server. */
     void terminate(String node) throws SQLException {
-        String unused = ask("select count(pg_terminate_backend(pid)) from pg_stat_activity where application_name = '"
-                + node + "'");
+        String _ = ask("select count(pg_terminate_backend(pid)) from pg_stat_activity where application_name = '" + node
+                + "'");
     }
 
     /** As if the processes of all nodes so far had ended in order. */

@@ -117,7 +117,7 @@ final class PostgresNotesTest {
     @Test
     void a_node_without_a_session_says_why_it_cannot_read() throws Exception {
         PostgresLocks locks = database.nodes.open(database.builder("a"));
-        var unused = Nodes.awaitRefusal(locks);
+        var _ = Nodes.awaitRefusal(locks);
 
         assertThatThrownBy(() -> get(locks.notes().orElseThrow().load()))
                 .hasCauseInstanceOf(LocksUnavailableException.class)

@@ -234,7 +234,7 @@ final class SideTablePrivilegesTest {
         assertThat(condition.phase()).isEqualTo(Phase.READY);
         assertThat(condition.problem().orElseThrow().what()).contains("may miss pauses");
         applyRemedy(condition.problem().orElseThrow().toString());
-        var unused = Nodes.await(locks, Condition.ready()::equals);
+        var _ = Nodes.await(locks, Condition.ready()::equals);
         assertThat(running.isRunning()).isTrue();
     }
 
@@ -263,7 +263,7 @@ final class SideTablePrivilegesTest {
             for (CompletionStage<?> load : flood) {
                 assertThat(failureOf(load)).contains(locked);
             }
-            var unused = Nodes.await(
+            var _ = Nodes.await(
                     late,
                     now -> now.phase() == Phase.CONNECTING && now.toString().contains(locked));
             assertThat(database.nodes.nobodyElseStarted()).isTrue();

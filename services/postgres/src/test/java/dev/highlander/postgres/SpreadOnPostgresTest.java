@@ -54,7 +54,7 @@ final class SpreadOnPostgresTest {
     private void start(Highlander node) {
         for (int i = 0; i < KEYS; i++) {
             String id = "job-" + i;
-            Singleton unused = node.start(ChildSpec.service(id, () -> {
+            Singleton _ = node.start(ChildSpec.service(id, () -> {
                 starts.merge(id, 1, Integer::sum); // not in a listener, which may hear of it after the count is reset
                 return () -> {};
             }));
@@ -111,7 +111,7 @@ final class SpreadOnPostgresTest {
         awaitAllRunning();
         assertSpread();
 
-        Receipt unused = up.get(1).request(Request.undrain("a").force());
+        Receipt _ = up.get(1).request(Request.undrain("a").force());
         starts.clear();
         for (Highlander node : up) {
             awaitAgreement();

@@ -3,7 +3,6 @@ package dev.highlander.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.highlander.Singleton;
 import dev.highlander.embedded.PostgresServer;
@@ -241,10 +240,9 @@ final class TrapsTest {
     @Test
     void trap_an_interrupt_of_a_virtual_thread_closes_the_connection_that_it_uses_and_drops_its_locks()
             throws Exception {
-        assumeTrue(Runtime.version().feature() >= 21, "There are no virtual threads before Java 21.");
         Connection byHand = nodes.server.connect("postgres");
         CompletableFuture<Void> asleep = new CompletableFuture<>();
-        Thread sleeper = virtual(() -> {
+        Thread sleeper = Thread.startVirtualThread(() -> {
             try (Statement statement = byHand.createStatement()) {
                 statement.execute("select pg_sleep(30)");
                 asleep.complete(null);
@@ -262,7 +260,7 @@ final class TrapsTest {
         assertThat(byHand.isClosed()).isTrue();
         CompletableFuture<Singleton> started = new CompletableFuture<>();
         CountDownLatch enough = new CountDownLatch(1);
-        Thread user = virtual(() -> {
+        Thread user = Thread.startVirtualThread(() -> {
             started.complete(nodes.start(nodes.open("trap-virtual"), KEY));
             awaitQuietly(enough);
         });
@@ -284,12 +282,6 @@ final class TrapsTest {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-    }
-
-    /** By name, since this is compiled for Java 17 too. */
-    private static Thread virtual(Runnable work) throws ReflectiveOperationException {
-        return (Thread)
-                Thread.class.getMethod("startVirtualThread", Runnable.class).invoke(null, work);
     }
 
     /** A claimant that keeps what it is granted until the end. */

@@ -29,7 +29,7 @@ class ConditionAtCloseTest {
         };
         BlockingQueue<Condition> conditions = new LinkedBlockingQueue<>();
         try (Locks locks = service.open(Node.named("a"), Lease.of(Duration.ofSeconds(30)))) {
-            var unused = locks.listen(conditions::add);
+            var _ = locks.listen(conditions::add);
             while (locks.condition().phase() != Condition.Phase.READY) {
                 conditions.take();
             }

@@ -120,7 +120,7 @@ class SharedStoreTest {
         Locks locks = open("orders", store);
         List<Hold> holds = new CopyOnWriteArrayList<>();
         for (int i = 0; i < 40; i++) {
-            var unused = locks.claim(Key.number(i), new Claimant() {
+            var _ = locks.claim(Key.number(i), new Claimant() {
                 @Override
                 public void granted(Hold hold) {
                     holds.add(hold);
@@ -188,7 +188,7 @@ class SharedStoreTest {
 
     private static void await(Locks locks, BooleanSupplier wanted) throws InterruptedException {
         Semaphore checks = new Semaphore(0);
-        var unused = locks.listenToChecks(check -> checks.release());
+        var _ = locks.listenToChecks(check -> checks.release());
         long end = System.nanoTime() + TIMEOUT.toNanos();
         while (!wanted.getAsBoolean()) {
             assertThat(checks.tryAcquire(end - System.nanoTime(), TimeUnit.NANOSECONDS))

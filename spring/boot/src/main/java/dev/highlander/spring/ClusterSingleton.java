@@ -107,7 +107,7 @@ public @interface ClusterSingleton {
     /**
      * How long the singleton may take to stop after its key is lost, such as {@code 40s}, before Highlander halts the JVM. <b>After a crash,
      * the takeover takes 1.25 times this time longer:</b> see {@link dev.highlander.supervisor.ChildSpec#outageGrace(java.time.Duration)}.
-     * The default is 40 s for listener methods and flows, and on Java 21 to 23 for loops on virtual threads. For all others it is zero.
+     * The default is 40 s for listener methods and flows. For all others it is zero.
      * With {@code 0}, it has 3 s. Not for {@code @Scheduled} methods, which have {@link #outlast}. May have {@code ${placeholders}} and
      * {@code #{expressions}}.
      */

@@ -227,7 +227,7 @@ public class HighlanderAutoConfiguration {
 
     private static void refuseWhatCannotRunAnything(Highlander highlander) {
         try {
-            ChildSpec unused = highlander.wrap(ChildSpec.task("any", () -> {}));
+            ChildSpec _ = highlander.wrap(ChildSpec.task("any", () -> {}));
         } catch (IllegalArgumentException e) {
             throw LockProblems.badLease(e);
         }

@@ -19,7 +19,6 @@ import org.springframework.http.client.ClientHttpRequestExecution;
 import org.springframework.http.client.ClientHttpRequestInterceptor;
 import org.springframework.http.client.ClientHttpResponse;
 import org.springframework.http.client.support.HttpRequestWrapper;
-import org.springframework.util.ClassUtils;
 
 /**
  * Sends a request for {@code http://mail-relay.singleton/…} to the instance that runs {@code mail-relay}. Other requests pass
@@ -105,9 +104,6 @@ public final class SingletonRequests implements ClientHttpRequestInterceptor, Au
 
     /** Has its own headers and attributes, because later interceptors change them. */
     private static final class Attempt extends HttpRequestWrapper {
-        /** Requests have attributes since Boot 3.4. */
-        private static final boolean HAS_ATTRIBUTES = ClassUtils.hasMethod(HttpRequest.class, "getAttributes");
-
         private final URI target;
         private final HttpHeaders headers = new HttpHeaders();
         private final Map<String, Object> attributes;
@@ -115,7 +111,7 @@ public final class SingletonRequests implements ClientHttpRequestInterceptor, Au
         Attempt(HttpRequest request, URI target) {
             super(request);
             this.target = target;
-            this.attributes = new LinkedHashMap<>(HAS_ATTRIBUTES ? request.getAttributes() : Map.of());
+            this.attributes = new LinkedHashMap<>(request.getAttributes());
             request.getHeaders().forEach(headers::addAll);
         }
 

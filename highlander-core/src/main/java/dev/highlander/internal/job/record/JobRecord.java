@@ -109,7 +109,7 @@ public record JobRecord(
 
     public static void checkName(String name) {
         try {
-            var unused = Key.of(name);
+            var _ = Key.of(name);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
                     "The job's name is not valid, because it must also be a valid key. " + e.getMessage(), e);

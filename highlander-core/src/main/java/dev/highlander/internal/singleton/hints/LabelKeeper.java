@@ -125,7 +125,7 @@ final class LabelKeeper {
                 : () -> label.set(key, () -> attempts == number && term.isHeld());
         forks.execute(() -> {
             try {
-                var unused = time.fork(key + "-label", () -> send(number, request));
+                var _ = time.fork(key + "-label", () -> send(number, request));
             } catch (Throwable t) { // no thread is available
                 failed(number, t);
             }

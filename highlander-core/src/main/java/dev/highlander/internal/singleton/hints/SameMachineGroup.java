@@ -95,6 +95,7 @@ public final class SameMachineGroup implements TermStart {
     }
 
     /** A run reserves the shared key too, because the loss of that key would stop it. */
+    @SuppressWarnings("ReferenceEquality")
     Reserver reserverFor(RoleOwner job) {
         RoleOwner present = shared;
         return present == null || present == job
@@ -155,6 +156,7 @@ public final class SameMachineGroup implements TermStart {
     }
 
     /** Called on the decisions thread, once {@code member} shows its new state. */
+    @SuppressWarnings("ReferenceEquality")
     void changed(RoleOwner member) {
         if (member.view().state() == State.CLOSED) {
             jobs.remove(member);

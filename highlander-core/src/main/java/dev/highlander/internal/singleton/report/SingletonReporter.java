@@ -334,7 +334,7 @@ public final class SingletonReporter implements Reports {
         if (thread != null && endReported.getCount() > 0) {
             JvmExit.ifCalledBy(thread, endReported::countDown);
         }
-        boolean unused = endReported.await(nanos, TimeUnit.NANOSECONDS);
+        boolean _ = endReported.await(nanos, TimeUnit.NANOSECONDS);
     }
 
     /** Waits until the log has the lines of all decisions so far. Returns false if a listener blocks that for 5 s. */
@@ -381,7 +381,7 @@ public final class SingletonReporter implements Reports {
         }
         long asked = changes;
         // The answer passes through the decisions thread, so that it can't overtake this node's own grant.
-        var unused = locks.holder(key)
+        var _ = locks.holder(key)
                 .whenComplete((holder, unreachable) -> decisions.execute(() -> events.execute(() -> {
                     if (changes == asked) {
                         onHolderAnswer(holder == null ? Optional.empty() : holder, again);

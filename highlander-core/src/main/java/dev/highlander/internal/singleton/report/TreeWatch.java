@@ -57,7 +57,7 @@ final class TreeWatch implements TreeListener {
     @Override
     public void follow(WorkProbe part, CompletionStage<?> ended) {
         probes.add(part);
-        var unused = ended.thenRun(() -> probes.remove(part));
+        var _ = ended.thenRun(() -> probes.remove(part));
     }
 
     @Override

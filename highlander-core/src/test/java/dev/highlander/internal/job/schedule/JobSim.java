@@ -366,7 +366,7 @@ final class JobSim {
         if (isStormy() && (now < storeDownUntil || chance(3))) {
             if (now >= storeDownUntil || chance(2)) {
                 after(between(1, 20 * SECOND), () -> {
-                    Runnable unused = statement.get();
+                    Runnable _ = statement.get();
                 });
             }
             node.after(between(1, 2 * SECOND), failed);

@@ -105,7 +105,7 @@ final class BillingNode {
         };
         Runnable locked = () ->
                 locking.executeWithLock(task, new LockConfiguration(Instant.now(), work, lockAtMostFor, Duration.ZERO));
-        var unused = context.getBean(TaskScheduler.class).scheduleWithFixedDelay(locked, Duration.ofSeconds(1));
+        var _ = context.getBean(TaskScheduler.class).scheduleWithFixedDelay(locked, Duration.ofSeconds(1));
     }
 
     static class Singletons {

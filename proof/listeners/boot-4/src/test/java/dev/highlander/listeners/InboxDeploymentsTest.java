@@ -55,7 +55,6 @@ import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.messaging.Message;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
-import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.function.ThrowingConsumer;
 
@@ -193,11 +192,6 @@ class InboxDeploymentsTest {
                     beans.registerSingleton("databases", databases);
                     beans.registerSingleton("orders", new WaitingOrders(node, journal));
                     beans.addBeanPostProcessor(new Transactions(databases, node.equals("virtual") ? 1 : 0));
-                    if (node.equals("virtual") && Runtime.version().feature() < 21) {
-                        // Boot's scheduler for virtual threads begins each poll on a new thread, here on one of the
-                        // platform.
-                        beans.registerSingleton("taskScheduler", new SimpleAsyncTaskScheduler());
-                    }
                 })
                 .run();
         KEYS.forEach(key -> journal.add(node, "ready", key));

@@ -203,7 +203,7 @@ class JmsListenerTest extends ListenerContract {
         FakeLocks.FakeHold hold = paused.grant();
         soon().until(() -> paused.handler.handled.size() == BACKLOG);
 
-        var unused = paused.context.getBean(Highlander.class).request(Request.pause(ORDERS));
+        var _ = paused.context.getBean(Highlander.class).request(Request.pause(ORDERS));
 
         soon().until(() -> hold.isReleased() && !container(paused).isRunning());
         assertThat(noCandidate.locks.waiting(ORDERS)).isZero();

@@ -36,8 +36,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
-import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -245,7 +243,6 @@ class PollerInSilenceTest {
     }
 
     @Test
-    @EnabledForJreRange(min = JRE.JAVA_21)
     void so_does_a_poll_on_a_virtual_thread() {
         database.assertIsOutlived(start(TwoSteps.class, "spring.threads.virtual.enabled=true"));
     }

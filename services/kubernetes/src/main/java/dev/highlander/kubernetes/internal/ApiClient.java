@@ -109,7 +109,7 @@ public final class ApiClient implements AutoCloseable {
     private Reply exchange(Link link, HttpRequest.Builder request, long deadline) {
         var pending = Untraced.call(() ->
                 link.client.sendAsync(link.withBearerToken(request), BodyHandlers.ofString(StandardCharsets.UTF_8)));
-        var unused = pending.thenRun(() -> answered(link.client));
+        var _ = pending.thenRun(() -> answered(link.client));
         try {
             return reply(pending.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS));
         } catch (TimeoutException e) {
@@ -151,7 +151,7 @@ public final class ApiClient implements AutoCloseable {
         }
     }
 
-    /** A stream of the response would do, but on Java 17 its reader ignores interrupts. */
+    /** Passes each line of a watch to {@code events}, until that returns false. */
     private static final class Lines implements Flow.Subscriber<String> {
         private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
         private final Predicate<Json> events;
@@ -162,7 +162,7 @@ public final class ApiClient implements AutoCloseable {
 
         @Override
         public void onSubscribe(Flow.Subscription subscription) {
-            var unused = ended.whenComplete((any, failure) -> subscription.cancel());
+            var _ = ended.whenComplete((any, failure) -> subscription.cancel());
             subscription.request(Long.MAX_VALUE);
         }
 
@@ -277,15 +277,11 @@ public final class ApiClient implements AutoCloseable {
         return surplus;
     }
 
-    /** Lets open requests end. Before Java 21, only the garbage collector can end a client's thread and its idle connections. */
+    /** Lets open requests end. */
     @GuardedBy("this")
     private void retire() {
-        try {
-            if (client != null) {
-                HttpClient.class.getMethod("shutdown").invoke(client);
-            }
-        } catch (ReflectiveOperationException beforeJava21) {
-            // See above.
+        if (client != null) {
+            client.shutdown();
         }
         client = null;
         answers = 0;

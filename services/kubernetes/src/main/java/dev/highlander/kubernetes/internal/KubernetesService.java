@@ -75,7 +75,7 @@ final class KubernetesService extends StoreService {
         return new LeaseStore(config, limit);
     }
 
-    /** Visits share a client, which ends when this service is garbage. Before Java 21, each new one would leave its threads behind. */
+    /** Visits share a client, which ends when this service is garbage. So an open page needs no new connection for each visit. */
     @Override
     protected synchronized Store storeOfVisit(Duration limit) {
         if (clientOfVisits == null) {

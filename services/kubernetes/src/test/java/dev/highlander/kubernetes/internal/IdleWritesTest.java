@@ -31,7 +31,7 @@ class IdleWritesTest extends Scene {
         Highlander node = connect("a", proxy.url(server.newTenant()), lease);
         AtomicInteger children = new AtomicInteger();
         for (int i = 0; i < keys; i++) {
-            var unused = node.run("key-" + i, term -> {
+            var _ = node.run("key-" + i, term -> {
                 children.incrementAndGet();
                 try {
                     new CountDownLatch(1).await();

@@ -104,7 +104,7 @@ abstract class Scene {
 
     Highlander node(String name, String url, Lease lease) {
         Highlander node = connect(name, url, lease);
-        var unused = node.run(KEY, term -> {
+        var _ = node.run(KEY, term -> {
             began(name, term.token());
             try {
                 new CountDownLatch(1).await();
@@ -149,7 +149,7 @@ abstract class Scene {
     /** Waits until the node has seen some more of its heartbeats. */
     static void awaitChecks(Highlander node, int count) throws InterruptedException {
         CountDownLatch checks = new CountDownLatch(count);
-        var unused = node.locks().listenToChecks(check -> checks.countDown());
+        var _ = node.locks().listenToChecks(check -> checks.countDown());
         assertThat(checks.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                 .as("checks of the lease")
                 .isTrue();

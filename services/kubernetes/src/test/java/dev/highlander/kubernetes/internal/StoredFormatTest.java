@@ -25,7 +25,7 @@ class StoredFormatTest extends Scene {
                 Key.number(-7),
                 Key.pair(1, 2));
         for (int i = 0; i < keys.size(); i++) {
-            var unused = node.start(keys.get(i), ChildSpec.task("child-" + i, () -> new CountDownLatch(1).await()));
+            var _ = node.start(keys.get(i), ChildSpec.task("child-" + i, () -> new CountDownLatch(1).await()));
         }
 
         List<Json> leases = await().until(() -> leases(tenant, "highlander-key-"), all -> all.size() == keys.size());

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Before Java 21, a client's threads and connections last until it is garbage. An open page would pile them up in an agent. */
+/** An open page visits all the time, and must not open a connection for each visit. */
 @Tag("thorough")
 class VisitorConnectionsTest {
     private static final byte[] NO_LEASES =

@@ -49,12 +49,12 @@ record MongoOutputs(Deployment deployment, Namespace namespace) implements Outpu
 
     @Override
     public void remove(Key key) {
-        var unused = ask(outputs -> outputs.deleteOne(Filters.eq(id(key))));
+        var _ = ask(outputs -> outputs.deleteOne(Filters.eq(id(key))));
     }
 
     @Override
     public void retain(Collection<Key> keys) {
-        var unused = ask(outputs -> {
+        var _ = ask(outputs -> {
             outputs.updateMany(Filters.in("_id", keys.stream().map(this::id).toList()), RETAIN);
             return outputs.deleteMany(EXPIRED);
         });

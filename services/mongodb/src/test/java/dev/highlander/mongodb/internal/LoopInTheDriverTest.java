@@ -2,7 +2,6 @@ package dev.highlander.mongodb.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.mongodb.MongoException;
 import com.mongodb.client.ClientSession;
@@ -71,13 +70,9 @@ class LoopInTheDriverTest {
     }
 
     @Test
-    void a_virtual_thread_needs_no_timeout() throws ReflectiveOperationException {
-        assumeTrue(Runtime.version().feature() >= 21, "Virtual threads need Java 21.");
-        Object builder = Thread.class.getMethod("ofVirtual").invoke(null);
-        var virtual = (ThreadFactory)
-                Class.forName("java.lang.Thread$Builder").getMethod("factory").invoke(builder);
-
-        assertThat(stuckLoops("", virtual, (term, client) -> {})).isEmpty();
+    void a_virtual_thread_needs_no_timeout() {
+        assertThat(stuckLoops("", Thread.ofVirtual().factory(), (term, client) -> {}))
+                .isEmpty();
     }
 
     @Test

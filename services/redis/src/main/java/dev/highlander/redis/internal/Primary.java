@@ -225,7 +225,7 @@ final class Primary implements AutoCloseable {
         }
         Link link = link(url.master.isEmpty() ? url.addresses.get(0) : askSentinels(url.master.get(), deadline), 0);
         current = link;
-        var unused = link.closed.thenRun(() -> Optional.ofNullable(hints).ifPresent(Link::close));
+        var _ = link.closed.thenRun(() -> Optional.ofNullable(hints).ifPresent(Link::close));
         long began = time.nanos();
         long end = endOfLogin(deadline);
         within(link, end, () -> {
@@ -283,7 +283,7 @@ final class Primary implements AutoCloseable {
     private Link link(Address address, int position) {
         Link link = new Link(address, position);
         open.add(link);
-        var unused = link.closed.thenRun(() -> open.remove(link));
+        var _ = link.closed.thenRun(() -> open.remove(link));
         if (isClosed) {
             link.close();
         }

@@ -94,14 +94,14 @@ public record RedisOutputs(Primary primary, Namespace namespace) implements Outp
 
     @Override
     public void remove(Key key) {
-        var unused = primary.aboutOutput(Command.DEL, name(key, ""));
+        var _ = primary.aboutOutput(Command.DEL, name(key, ""));
     }
 
     /** The server deletes expired output by itself. */
     @Override
     public void retain(Collection<Key> keys) {
         for (Key key : keys) {
-            var unused = primary.aboutOutput(Command.EXPIRE, name(key, ""), SECONDS);
+            var _ = primary.aboutOutput(Command.EXPIRE, name(key, ""), SECONDS);
         }
     }
 

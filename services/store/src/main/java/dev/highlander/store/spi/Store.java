@@ -38,7 +38,7 @@ public interface Store extends AutoCloseable {
      */
     default void writeAll(List<Change> changes) {
         for (Change change : changes) {
-            var unused = change.old().isPresent()
+            var _ = change.old().isPresent()
                     ? replace(LOCKS, change.old().get(), change.content())
                     : create(LOCKS, change.name(), change.content());
         }

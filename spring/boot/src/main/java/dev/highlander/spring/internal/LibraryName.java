@@ -137,21 +137,21 @@ public enum LibraryName {
     ASYNC_TARGET(ASYNC_SCHEDULER, "targetTaskExecutor"),
     ASYNC_VIRTUAL_THREADS(ASYNC_SCHEDULER, "virtualThreadDelegate"),
     ASYNC_DECORATOR(ASYNC_SCHEDULER, "taskDecorator"),
-    ASYNC_ERROR_HANDLER("3.4", ASYNC_SCHEDULER, "errorHandler"),
+    ASYNC_ERROR_HANDLER(ASYNC_SCHEDULER, "errorHandler"),
     POOL_SCHEDULER(WARN, "scheduling.concurrent.ThreadPoolTaskScheduler"),
     POOL_AWAITS_TASKS(POOL_SCHEDULER, "waitForTasksToCompleteOnShutdown"),
     POOL_TERMINATION(POOL_SCHEDULER, "awaitTerminationMillis"),
-    POOL_DECORATOR("3.4", POOL_SCHEDULER, "taskDecorator"),
+    POOL_DECORATOR(POOL_SCHEDULER, "taskDecorator"),
     POOL_ERROR_HANDLER(POOL_SCHEDULER, "errorHandler"),
     CONCURRENT_SCHEDULER(WARN, "scheduling.concurrent.ConcurrentTaskScheduler"),
     CONCURRENT_EXECUTOR(CONCURRENT_SCHEDULER, "scheduledExecutor"),
-    CONCURRENT_DECORATOR("3.4", CONCURRENT_SCHEDULER, "taskDecorator"),
+    CONCURRENT_DECORATOR(CONCURRENT_SCHEDULER, "taskDecorator"),
     CONCURRENT_ERROR_HANDLER(CONCURRENT_SCHEDULER, "errorHandler"),
     ROUTER(WARN, "scheduling.config.TaskSchedulerRouter"),
     ROUTER_OWN_EXECUTOR(ROUTER, "localExecutor"),
     ERROR_HANDLING_TASK(WARN, "scheduling.support.DelegatingErrorHandlingRunnable"),
     ERROR_HANDLING_TASK_DELEGATE(ERROR_HANDLING_TASK, "delegate"),
-    TRACKED_TASK("3.4", WARN, "scheduling.config.Task$OutcomeTrackingRunnable"),
+    TRACKED_TASK(WARN, "scheduling.config.Task$OutcomeTrackingRunnable"),
     TRACKED_TASK_DELEGATE(TRACKED_TASK, "runnable");
 
     enum IfMissing {
@@ -167,7 +167,7 @@ public enum LibraryName {
     private final List<String> names;
 
     LibraryName(IfMissing ifMissing, String... types) {
-        this("3.2", ifMissing, types);
+        this("3.4", ifMissing, types);
     }
 
     LibraryName(String since, IfMissing ifMissing, String... types) {

@@ -87,9 +87,7 @@ public final class PlaceholderCheck {
         return new SetupException(
                 harm.isEmpty() ? refused.harm().orElseThrow() : harm,
                 UnresolvedVariable.REMEDY
-                        + (canEscape
-                                ? " From Boot 3.4 on, you can instead keep their value by writing a backslash before the ${."
-                                : ""));
+                        + (canEscape ? " You can instead keep their value by writing a backslash before the ${." : ""));
     }
 
     /** Logs the variables that the locks have not refused, as in a test, or in the properties of another lock service. */

@@ -109,7 +109,7 @@ public final class ClusterProtocol {
             actions.addAll(member.farewell());
             finished = true;
         }
-        return actions;
+        return List.copyOf(actions);
     }
 
     /** A member gets an event at least once a lease. So two leases without an event mean that it was frozen. */

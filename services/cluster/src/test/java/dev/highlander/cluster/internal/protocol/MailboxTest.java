@@ -89,7 +89,7 @@ class MailboxTest {
     @Test
     void a_lost_announcement_is_repeated() {
         members.get(A).say("default", "lost", A, VIEW, now);
-        List<Action> unused = members.get(A).take();
+        List<Action> _ = members.get(A).take();
         now += 10 * SECOND;
 
         say(A, "found");

@@ -104,7 +104,7 @@ public final class LogIns {
     /** Closes a connection even if it is busy, and returns at once. */
     public void abort(Connection open) {
         ClosedSessions.add(); // the next log-in may come before that thread runs
-        var unused = time.fork("highlander-jdbc-abort " + node, () -> close(open, true));
+        var _ = time.fork("highlander-jdbc-abort " + node, () -> close(open, true));
     }
 
     /**

@@ -206,6 +206,7 @@ public record PoolSettings(
         return null;
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private static @Nullable DataSource wrapped(
             DataSource source, Object settings, Getters getters, Class<?>[] drivers) {
         if (getters.first(settings, INNER, each -> each instanceof DataSource && each != source)

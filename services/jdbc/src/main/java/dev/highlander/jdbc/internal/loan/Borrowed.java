@@ -21,6 +21,7 @@ record Borrowed(Connection handle, Route route, @Nullable Connection driver, boo
     }
 
     /** Asks the wrapper which connection it gives to the current thread. Before other calls, it may have none, or may choose another. */
+    @SuppressWarnings("ReferenceEquality")
     Borrowed before(JdbcMethod method, Object target) {
         if (!isWrapped || (target != handle && !method.executes)) {
             return this;

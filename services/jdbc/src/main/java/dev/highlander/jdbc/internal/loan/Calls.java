@@ -51,6 +51,7 @@ final class Calls {
      * @param repeats whether to go on until the statement has ended
      * @return whether there was such a statement
      */
+    @SuppressWarnings("ReferenceEquality")
     boolean cancelInPlace(Connection handle, Object target, boolean repeats) throws SQLException {
         for (Call call : running) {
             if (call.isInPlace && call.method.startsWith("execute") && (call.target == target || handle == target)) {

@@ -115,7 +115,7 @@ final class Cut {
         if (cancelMillis <= 0) {
             givenUp.complete(true);
         }
-        var unused = givenUp.completeOnTimeout(true, cancelMillis + cancelMillis / 2, MILLISECONDS);
+        var _ = givenUp.completeOnTimeout(true, cancelMillis + cancelMillis / 2, MILLISECONDS);
         long beforeAbort =
                 isClosing && cancelMillis > 0 ? GIVING_BACK_MILLIS : Math.max(cancelMillis, MIN_CANCEL_MILLIS);
         DetachedCall.THREADS.execute(() -> cancelAndAbort(beforeAbort));
@@ -222,7 +222,7 @@ final class Cut {
     private void abort() {
         try {
             if (reason != Reason.OVERDUE) { // the cut-off of handlers has one line for all connections
-                var unused = givenUp.thenRunAsync(
+                var _ = givenUp.thenRunAsync(
                         this::reportCalls,
                         CompletableFuture.delayedExecutor(REPORT_MILLIS, MILLISECONDS, DetachedCall.THREADS));
             }

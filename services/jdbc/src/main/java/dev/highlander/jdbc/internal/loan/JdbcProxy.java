@@ -86,33 +86,29 @@ final class JdbcProxy implements InvocationHandler {
 
     private @Nullable Object answer(Object self, Method method, JdbcMethod known, @Nullable Object[] arguments)
             throws SQLException {
-        switch (known.kind) {
-            case EQUALS -> {
-                return standsForTheSame(arguments[0]);
-            }
-            case HASH_CODE -> {
-                return System.identityHashCode(target);
-            }
+        return switch (known.kind) {
+            case EQUALS -> standsForTheSame(arguments[0]);
+            case HASH_CODE -> System.identityHashCode(target);
             case CLOSE_CONNECTION -> {
                 owner.close(known);
-                return null;
+                yield null;
             }
             default -> {
                 if (known.kind == JdbcMethod.Kind.CALL
                         && owner.cutIfOvertaken()
                         && known.name.equals("rollback")
                         && arguments.length == 0) {
-                    return null; // the abort rolls back
+                    yield null; // the abort rolls back
                 }
                 if (owner.isCut()) {
-                    return afterCut(known.name);
+                    yield afterCut(known.name);
                 }
                 Object result = passOn(method, known, arguments);
-                return result != null && known.returnsJdbcObject
+                yield result != null && known.returnsJdbcObject
                         ? wrap(self, method.getReturnType(), result, arguments)
                         : result;
             }
-        }
+        };
     }
 
     private @Nullable Object passOn(Method method, JdbcMethod known, @Nullable Object[] arguments) throws SQLException {
@@ -182,6 +178,7 @@ final class JdbcProxy implements InvocationHandler {
     }
 
     /** Compares the targets, because each call of {@code getResultSet()} makes a new proxy of the same result set. */
+    @SuppressWarnings("ReferenceEquality")
     private boolean standsForTheSame(@Nullable Object other) {
         JdbcProxy handler = handlerOf(other);
         if (handler != null) {
@@ -223,6 +220,7 @@ final class JdbcProxy implements InvocationHandler {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private Object wrap(Object self, Class<?> type, Object result, @Nullable Object[] arguments) {
         if (type == Connection.class) {
             // A pool's connection may return the one that it wraps. Callers repeat that until they reach the driver.

@@ -74,7 +74,7 @@ record Route(Detached detached, @Nullable KnownDriver driver, boolean mayCloseSl
     boolean isAbortable(Connection connection) {
         return trustsAbort()
                 // An interrupt closes the socket of a virtual thread, so a graceful stop would break its statement.
-                && !Thread.currentThread().getClass().getName().equals("java.lang.VirtualThread")
+                && !Thread.currentThread().isVirtual()
                 // After a socket timeout, the close of a TLS socket waits as long again, even if it is aborted.
                 && !(mayCloseSlowly
                         && OwnQuestion.ask(connection, Connection.class, Connection::getNetworkTimeout) != 0);

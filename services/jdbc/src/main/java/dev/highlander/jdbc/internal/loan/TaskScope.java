@@ -94,7 +94,7 @@ public final class TaskScope extends Scope {
     }
 
     private void pollLater(List<Subscription> hooks) {
-        var unused = WATCH.schedule(() -> poll(hooks), POLL_MILLIS, MILLISECONDS);
+        var _ = WATCH.schedule(() -> poll(hooks), POLL_MILLIS, MILLISECONDS);
     }
 
     private void poll(List<Subscription> hooks) {
@@ -150,7 +150,7 @@ public final class TaskScope extends Scope {
         if (isJustKilled && !connection.calls.isEmpty()) {
             cut(connection, Cut.Reason.STOPPED);
         } else if (isLoopJustKilled && connection.hasHandedOutDriverObject()) {
-            var unused = WATCH.schedule(() -> cut(connection, Cut.Reason.STOPPED), UNSEEN_CALL_MILLIS, MILLISECONDS);
+            var _ = WATCH.schedule(() -> cut(connection, Cut.Reason.STOPPED), UNSEEN_CALL_MILLIS, MILLISECONDS);
         }
     }
 

@@ -272,6 +272,7 @@ final class TiedConnection {
     }
 
     /** Takes the lock, so that a cut sees each call that it does not refuse. */
+    @SuppressWarnings("ReferenceEquality")
     private synchronized Call begin(Object target, String method, boolean isAbortable) throws SQLException {
         refuseIfCut();
         boolean mustStay = !route.mayDetach() || (target != handle && !scope.followsStatements());

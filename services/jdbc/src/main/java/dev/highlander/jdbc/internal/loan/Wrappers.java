@@ -107,7 +107,7 @@ final class Wrappers {
     /** Whether the connection reports a URL that belongs to another driver than the one that has opened it. */
     private static boolean leadsToAnotherDriver(Connection connection, String poolUrl) throws SQLException {
         DatabaseMetaData metaData = connection.getMetaData();
-        var unused = metaData.getDriverName();
+        var _ = metaData.getDriverName();
         try {
             String reported = metaData.getURL();
             String owner = DriverManager.getDriver(reported).getClass().getName();

@@ -204,7 +204,7 @@ public final class JdbcSession {
 
     /** Jobs wait until this node has accepted the server and its tables, so that they create no table in a wrong place. */
     private TableLocation awaitPlace() throws InterruptedException {
-        var unused = placed.await(JobLink.LIMIT.toNanos(), TimeUnit.NANOSECONDS);
+        var _ = placed.await(JobLink.LIMIT.toNanos(), TimeUnit.NANOSECONDS);
         TableLocation known = location;
         if (known == null) {
             Problem why =
@@ -274,7 +274,7 @@ public final class JdbcSession {
         CompletableFuture<Reply> reply = new CompletableFuture<>();
         Object ticket = new Object();
         unanswered.put(ticket, reply);
-        var unused = reply.whenComplete((result, failure) -> unanswered.remove(ticket));
+        var _ = reply.whenComplete((result, failure) -> unanswered.remove(ticket));
         if (finished.isDone()) {
             refuseUnanswered();
         }

@@ -143,7 +143,7 @@ final class JobLink {
 
     private void abandon(CompletableFuture<Connection> logIn) {
         logIn.cancel(false);
-        var unused = logIn.thenAccept(logIns::abort); // it may have come just now
+        var _ = logIn.thenAccept(logIns::abort); // it may have come just now
     }
 
     /** After other errors, {@link #run} aborts the connection, so that its pool drops it. */
@@ -188,7 +188,7 @@ final class JobLink {
                     result.completeExceptionally(e);
                 }
             };
-            var unused = Time.system().fork("highlander-jdbc-jobs " + node, Untraced.of(work));
+            var _ = Time.system().fork("highlander-jdbc-jobs " + node, Untraced.of(work));
             T value = result.get(limit.toNanos(), TimeUnit.NANOSECONDS);
             isIntact = true;
             return value;
@@ -214,8 +214,7 @@ final class JobLink {
         logIns.close();
         Kept present = kept.getAndSet(null);
         if (present != null) {
-            var unused =
-                    Time.system().fork("highlander-jdbc-jobs " + node, () -> LogIns.close(present.connection, false));
+            var _ = Time.system().fork("highlander-jdbc-jobs " + node, () -> LogIns.close(present.connection, false));
         }
     }
 }

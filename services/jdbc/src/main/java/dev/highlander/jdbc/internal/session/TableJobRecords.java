@@ -108,12 +108,12 @@ public abstract class TableJobRecords implements JobRecords, ConditionalReads, K
 
         @Override
         public void remove(Key key) {
-            var unused = call(table -> table.outputs().remove(key), any -> true);
+            var _ = call(table -> table.outputs().remove(key), any -> true);
         }
 
         @Override
         public void retain(Collection<Key> keys) {
-            var unused = call(table -> table.outputs().retain(keys, Instant.now()), any -> true);
+            var _ = call(table -> table.outputs().retain(keys, Instant.now()), any -> true);
         }
     }
 }

@@ -74,7 +74,7 @@ final class TableLink {
         this.connector = connector;
         this.identity = identity;
         this.connection = logIns.next();
-        var unused = time.fork("highlander-jdbc-connection " + identity.name(), Untraced.of(this::work));
+        var _ = time.fork("highlander-jdbc-connection " + identity.name(), Untraced.of(this::work));
     }
 
     boolean isOver() {
@@ -90,7 +90,7 @@ final class TableLink {
     void abort() {
         if (!over.getAndSet(true)) {
             connection.cancel(false);
-            var unused = connection.thenAccept(logIns::abort);
+            var _ = connection.thenAccept(logIns::abort);
             jobs.add(new Job(new Request.ReadServer(), result -> {})); // wakes the thread, which then ends
         }
     }

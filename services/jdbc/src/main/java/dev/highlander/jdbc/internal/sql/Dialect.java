@@ -25,7 +25,7 @@ public enum Dialect {
             "PostgreSQL",
             "(select to_char(pg_postmaster_start_time() at time zone 'UTC', 'YYYYMMDDHH24MISSUS')"
                     + " from set_config('synchronous_commit', 'on', true))") {
-        /** Detects the target of logical replication, which accepts writes. A physical standby refuses writes by itself. */
+        // Detects the target of logical replication, which accepts writes. A physical standby refuses writes by itself.
         @Override
         List<String> roles() {
             return List.of("select 'REPLICA' from pg_subscription s join pg_subscription_rel r on r.srsubid = s.oid"
@@ -95,7 +95,7 @@ public enum Dialect {
             "Oracle",
             "(select d.resetlogs_change# || '/' || d.activation# || '/'"
                     + " || (select to_char(min(startup_time), 'YYYYMMDDHH24MISS') from gv$instance) from v$database d)") {
-        /** A snapshot standby accepts writes. */
+        // A snapshot standby accepts writes.
         @Override
         List<String> roles() {
             return List.of("select 'REPLICA' from v$database where database_role <> 'PRIMARY'");

@@ -37,7 +37,7 @@ public final class JobTable {
 
     /** A URL with several hosts may lead to another server than the node's first connection. */
     public void refuseReplica(String url) throws SQLException, RefusedException {
-        var unused = Admission.checkRole(statements, url);
+        var _ = Admission.checkRole(statements, url);
     }
 
     /** Says why the table can't be used. A node creates a missing table if it may. A visitor only has to be able to read. */

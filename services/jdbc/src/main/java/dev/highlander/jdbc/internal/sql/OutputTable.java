@@ -62,7 +62,7 @@ public record OutputTable(Statements statements, Namespace namespace) {
             String update = "update highlander_output set retained_ms = ? where key_id in ("
                     + String.join(", ", Collections.nCopies(values.size(), "?")) + ")";
             values.add(0, now.toEpochMilli());
-            var unused = creating(() -> statements.update(new Sql(update, values)));
+            var _ = creating(() -> statements.update(new Sql(update, values)));
         }
         long oldest = now.minus(OutputStore.RETENTION).toEpochMilli();
         return delete(Sql.of("delete from highlander_output where retained_ms < ?", oldest));

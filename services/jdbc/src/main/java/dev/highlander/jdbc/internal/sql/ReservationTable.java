@@ -44,7 +44,7 @@ public final class ReservationTable {
     /** Finds the rights, unless they are known to be granted. A lock on the table leaves them unknown. */
     void checkRights() throws SQLException {
         if (!GRANTED.equals(rights) && !isStillDenied()) {
-            var unused = use(true, () -> {
+            var _ = use(true, () -> {
                 probeWrites();
                 Reply none = new Reply.Reservations(texts().unlessHidden(texts().read(List.of("-"))));
                 rights = GRANTED;

@@ -219,7 +219,7 @@ public record Statements(
                 names.add(table.getString("TABLE_NAME"));
             }
         }
-        return names;
+        return Set.copyOf(names);
     }
 
     /** HSQLDB is in the memory of this process, so its user is hardly ever denied. */

@@ -123,8 +123,7 @@ final class TextTable {
 
     /** Waits for the locks that a write would need, and keeps none. */
     void awaitLocks(String id) throws SQLException {
-        var unused =
-                statements.query(Sql.of(select + " and " + idColumn + " = ? for update", namespace, id), row -> true);
+        var _ = statements.query(Sql.of(select + " and " + idColumn + " = ? for update", namespace, id), row -> true);
     }
 
     /** Changes no row, and fails if this user may not write. */

@@ -263,7 +263,7 @@ final class ExploreWorld implements Search.World<int[]> {
         }
         int urgent = urgent();
         if (urgent >= 0) {
-            boolean unused = goOn(urgent, from, next);
+            boolean _ = goOn(urgent, from, next);
             return;
         }
         boolean isQuiet = true;
@@ -419,7 +419,7 @@ final class ExploreWorld implements Search.World<int[]> {
                 s[at(who, PHASE)] = ANSWERED;
             }
             case EXECUTES_FOR_NOBODY -> {
-                int unused = execute(s[who] - 1, s[who + 1]);
+                int _ = execute(s[who] - 1, s[who + 1]);
                 System.arraycopy(s, who + 2, s, who, s.length - who - 2);
                 Arrays.fill(s, s.length - 2, s.length, 0);
             }
@@ -428,7 +428,7 @@ final class ExploreWorld implements Search.World<int[]> {
             case REQUEST_IS_LATE -> late(who);
             case IS_CUT_OFF, IS_CUT_OFF_FROM_THE_REPLY -> {
                 if (move == Move.IS_CUT_OFF_FROM_THE_REPLY) {
-                    int unused = execute(s[at(who, REQUEST)], 0);
+                    int _ = execute(s[at(who, REQUEST)], 0);
                 }
                 s[at(who, PHASE)] = LOST;
                 s[at(who, MODE)] = CUT_OFF;

@@ -38,7 +38,7 @@ final class SplitReadsTest {
                         .lease(Lease.of(Duration.ofSeconds(1))) // closing waits so long, since time stands still
                         .time(time)
                         .connect()) {
-            var unused = locks.listen(condition -> report(condition, reported));
+            var _ = locks.listen(condition -> report(condition, reported));
             report(locks.condition(), reported);
 
             assertThat(reported.get(1, TimeUnit.MINUTES)).isEqualTo("READS_ELSEWHERE");

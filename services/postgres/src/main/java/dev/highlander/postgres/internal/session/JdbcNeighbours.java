@@ -164,7 +164,7 @@ final class JdbcNeighbours {
             }
         }
         beats = present;
-        return living;
+        return List.copyOf(living);
     }
 
     private String limited(String sql) {

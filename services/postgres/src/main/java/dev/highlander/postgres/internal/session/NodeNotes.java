@@ -71,7 +71,7 @@ final class NodeNotes {
             return false;
         }
         try {
-            var unused = load(table);
+            var _ = load(table);
         } catch (RefusedException e) {
             // The condition and the log show the problem.
         }

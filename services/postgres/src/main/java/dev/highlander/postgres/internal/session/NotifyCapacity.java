@@ -51,7 +51,7 @@ final class NotifyCapacity {
             }
         }
         if (!hasSpares) {
-            boolean unused = ask(Sql.GIVE_SPARES_BACK); // the session may have got the first one
+            boolean _ = ask(Sql.GIVE_SPARES_BACK); // the session may have got the first one
         }
         return hasSpares;
     }
@@ -67,7 +67,7 @@ final class NotifyCapacity {
                             + PostgresProtocol.MAX_ANNOUNCED_KEYS
                             + " keys, and room in the server's notification queue and lock table.");
             hasSpares = false;
-            boolean unused = ask(Sql.GIVE_SPARES_BACK);
+            boolean _ = ask(Sql.GIVE_SPARES_BACK);
         }
     }
 

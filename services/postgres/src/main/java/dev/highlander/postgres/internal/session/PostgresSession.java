@@ -222,7 +222,7 @@ public final class PostgresSession implements Runnable {
     /** Waits until a first session has been admitted, but at most {@code millis}. */
     public void awaitAdmission(long millis) {
         try {
-            boolean unused = firstAdmission.await(millis, TimeUnit.MILLISECONDS);
+            boolean _ = firstAdmission.await(millis, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -280,7 +280,7 @@ public final class PostgresSession implements Runnable {
      * which the application may have blocked.
      */
     public <T> Future<T> read(QuickQuery<T> query) {
-        return ask(awaited((unused, on) -> query.on(on)));
+        return ask(awaited((_, on) -> query.on(on)));
     }
 
     /** Empty if the backend has ended meanwhile. */

@@ -194,6 +194,7 @@ public final class SessionConnection {
     }
 
     /** Waits until a notification arrives, {@link #wake} is called, or {@code nanos} have passed. */
+    @SuppressWarnings("ReferenceEquality")
     List<Notification> await(long nanos) throws SQLException {
         // Collect pending notifications first. With some pending, the driver does not wait but keeps reading. A wake-up
         // could then stop it in the middle of a message, and the rest of that message would corrupt the next reply.

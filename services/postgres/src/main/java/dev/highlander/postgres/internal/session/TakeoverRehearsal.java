@@ -71,6 +71,7 @@ final class TakeoverRehearsal implements Claimant {
     }
 
     /** Runs once in a JVM, on a thread of its own, and not with the clocks of a test. */
+    @SuppressWarnings("ReferenceEquality")
     static void once(Time time, boolean listens) {
         if (time == Time.system() && !DONE.getAndSet(true)) {
             time.fork(NAME, () -> {

@@ -54,7 +54,7 @@ public record PasswordFile(Path path, List<List<String>> servers) {
             if (Files.size(path) > MAX_BYTES) {
                 return name + " is ignored, since it has more than " + MAX_BYTES + " bytes.";
             }
-            var unused = Files.readAllLines(path, StandardCharsets.UTF_8);
+            var _ = Files.readAllLines(path, StandardCharsets.UTF_8);
         } catch (CharacterCodingException e) {
             return name + " is not UTF-8.";
         } catch (IOException e) {

@@ -89,7 +89,7 @@ class CertificateTest {
                     ? ChildSpec.command("job", "sleep", "1000")
                     : ChildSpec.task("job", never::await);
             Singleton singleton = Highlander.with(locks).start(KEY, child);
-            var unused = singleton.listen(transition -> System.out.println(transition.to()));
+            var _ = singleton.listen(transition -> System.out.println(transition.to()));
             never.await();
         }
     }
@@ -148,7 +148,7 @@ class CertificateTest {
         LinkedBlockingQueue<Transition> transitions = new LinkedBlockingQueue<>();
         try (PostgresLocks locks = builder(server.url(), namespace, "standby").connect();
                 Singleton standby = Highlander.with(locks).start(KEY, ChildSpec.task("job", never::await))) {
-            var unused = standby.listen(transitions::add);
+            var _ = standby.listen(transitions::add);
             awaitLifeline(locks);
 
             other.destroyForcibly();
@@ -184,7 +184,7 @@ class CertificateTest {
         LinkedBlockingQueue<Transition> transitions = new LinkedBlockingQueue<>();
         try (PostgresLocks locks = builder(server.url(), namespace, "standby").connect();
                 Singleton standby = Highlander.with(locks).start(KEY, ChildSpec.task("job", never::await))) {
-            var unused = standby.listen(transitions::add);
+            var _ = standby.listen(transitions::add);
             while (locks.holder(KEY)
                     .toCompletableFuture()
                     .get(120, TimeUnit.SECONDS)

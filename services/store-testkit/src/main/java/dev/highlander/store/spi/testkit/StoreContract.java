@@ -323,7 +323,7 @@ public abstract class StoreContract {
     void an_interrupt_ends_the_view_and_leaves_the_store_open() throws Exception {
         Store store = connect();
         Follower follower = new Follower(patience());
-        var unused = threads.submit(() -> followOnce(store, follower));
+        var _ = threads.submit(() -> followOnce(store, follower));
         follower.first();
         threads.shutdownNow();
 

@@ -112,7 +112,7 @@ public sealed class Shelf implements JobRecords, ConditionalReads, KeyShelf, Out
 
     /** Writes a lost record again with its original time, unless somebody has changed what was {@code found} in its place. */
     void restore(Item lost, @Nullable Item found) {
-        var unused = found == null
+        var _ = found == null
                 ? store.get().create(name, lost.name(), lost.content())
                 : store.get().replace(name, found, lost.content());
     }

@@ -51,7 +51,7 @@ final class StoreNotes implements NoteBoard.Store {
     @Override
     public CompletionStage<Optional<Map<String, String>>> load() {
         CompletableFuture<Optional<Map<String, String>>> told = new CompletableFuture<>();
-        var unused = inTurn(() -> {
+        var _ = inTurn(() -> {
                     Map<String, String> all = memory.readAll();
                     telling.execute(() -> {
                         board.read(all);

@@ -305,7 +305,7 @@ final class StoreSession {
 
     private void send(List<Action.Write> writes) {
         Kind kind = protocol.isOwnLife(writes.get(0).name()) ? Kind.HEARTBEAT : Kind.OTHER;
-        var unused = CompletableFuture.completedFuture(writes)
+        var _ = CompletableFuture.completedFuture(writes)
                 .thenApplyAsync(this::execute, request -> time.fork("highlander-store-write", request))
                 .whenComplete((result, wrapped) -> on(() -> {
                     Throwable failure = wrapped == null ? null : wrapped.getCause();
@@ -367,7 +367,7 @@ final class StoreSession {
             return;
         }
         long wanted = notesWanted;
-        var unused = notes.load()
+        var _ = notes.load()
                 .whenComplete((all, failure) -> on(() -> {
                     if (wanted == notesWanted && failure == null) {
                         notesRead = wanted;

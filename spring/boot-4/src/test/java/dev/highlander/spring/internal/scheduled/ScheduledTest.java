@@ -25,8 +25,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
-import org.junit.jupiter.api.condition.JRE;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
@@ -105,7 +103,6 @@ class ScheduledTest {
     }
 
     @Test
-    @EnabledForJreRange(min = JRE.JAVA_21)
     void schedules_run_on_virtual_threads_where_the_application_has_them() {
         locks.automatic();
         application(Threads.class)

@@ -74,7 +74,7 @@ class SharedKeyTest extends ScheduledFixture {
         void rebuild() throws InterruptedException {
             ran.tell("began");
             bothHaveBegun.countDown();
-            boolean unused = bothHaveBegun.await(300, TimeUnit.MILLISECONDS);
+            boolean _ = bothHaveBegun.await(300, TimeUnit.MILLISECONDS);
             ran.tell("ended");
         }
     }

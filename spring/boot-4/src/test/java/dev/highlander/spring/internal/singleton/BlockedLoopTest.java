@@ -18,8 +18,6 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
-import org.junit.jupiter.api.condition.JRE;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.Lifecycle;
 
@@ -30,7 +28,6 @@ class BlockedLoopTest {
     private final Ran ran = new Ran();
 
     @Test
-    @EnabledForJreRange(min = JRE.JAVA_21)
     void with_virtual_threads_a_lost_key_ends_the_read() throws IOException {
         assertEnds(OfMethod.class, OfMethod::new, VIRTUAL);
         assertEnds(OfBean.class, OfBean::new, VIRTUAL);

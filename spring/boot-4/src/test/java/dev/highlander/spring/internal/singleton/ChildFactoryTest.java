@@ -12,13 +12,10 @@ import dev.highlander.testkit.FakeLocks;
 import dev.highlander.time.Time;
 import java.lang.reflect.Method;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ForkJoinWorkerThread;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
-import org.junit.jupiter.api.condition.JRE;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -56,16 +53,14 @@ class ChildFactoryTest {
     }
 
     @Test
-    void a_loop_has_an_outage_grace_only_where_its_carrier_can_be_pinned() {
-        boolean pins = List.of(21, 22, 23).contains(Runtime.version().feature());
+    void a_loop_on_a_virtual_thread_has_only_the_outage_grace_that_it_states() {
         application.withBean(Loops.class).withPropertyValues(VIRTUAL).run(context -> {
-            assertThat(child(context, "loop").outageGrace()).isEqualTo(pins ? OF_COMPONENT : Optional.empty());
+            assertThat(child(context, "loop").outageGrace()).isEmpty();
             assertThat(child(context, "fast").outageGrace()).contains(Duration.ZERO);
         });
     }
 
     @Test
-    @EnabledForJreRange(min = JRE.JAVA_21)
     void each_loop_on_a_virtual_thread_adds_one_carrier() {
         ApplicationContextRunner loops = application.withBean(Loops.class).withPropertyValues(VIRTUAL);
         loops.run(first -> {

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.SpringBootVersion;
 
-/** Runs with the coroutines that each line of Boot manages: 1.8.1 on Boot 3.5, and 1.10.2 on Boot 4. */
+/** Runs with the coroutines that each line of Boot manages: 1.8.1 on Boot 3.5, and 1.11.0 on Boot 4. */
 @Tag("slow")
 class CoroutinesTest {
     private static final boolean ARE_OLD = SpringBootVersion.getVersion().startsWith("3.");

@@ -514,7 +514,7 @@ class DirectCallsTest {
     static class ByReference extends Caller {
         @Scheduled(cron = RARELY)
         void tick() {
-            Thread unused = new Thread(mails::send);
+            Thread _ = new Thread(mails::send);
         }
     }
 

@@ -152,7 +152,7 @@ class LifecycleBeansTest {
         @Override
         public void stop(Runnable callback) {
             stop();
-            var unused = lastMessage.thenRun(callback);
+            var _ = lastMessage.thenRun(callback);
             try {
                 new CountDownLatch(blocks ? 1 : 0).await();
             } catch (InterruptedException e) {

@@ -116,6 +116,7 @@ public final class TermConnections extends AbstractBeanFactoryAwareAdvisingPostP
 
     /** A data source that can't have a proxy stays as it is; {@link PoolWaitCheck} warns of it. */
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public Object postProcessAfterInitialization(Object bean, String name) {
         // Here, because another bean may start a singleton as soon as it has either of the two.
         if (clearing != null && (bean instanceof Highlander node ? node.locks() : bean) instanceof Locks locks) {

@@ -41,7 +41,7 @@ public final class LocksFactory {
     private static final String LISTEN = "highlander.listen";
     private static final String R2DBC = "io.r2dbc.spi.ConnectionFactory";
 
-    /** MongoDB's driver has this class since it can limit a whole operation. Boot 3.2 and 3.3 bring older ones. */
+    /** MongoDB's driver has this class since it can limit a whole operation. An application may have an older one. */
     private static final String MONGO_TIMEOUT = "com.mongodb.MongoOperationTimeoutException";
 
     /** This bean exists only while devtools can restart the application. */

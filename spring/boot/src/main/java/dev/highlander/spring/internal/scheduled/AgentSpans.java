@@ -36,7 +36,7 @@ final class AgentSpans {
             submitted.add(wrapped);
             return wrapped;
         });
-        var unused = scheduler.scheduleWithFixedDelay(task, Duration.ofDays(1));
+        var _ = scheduler.scheduleWithFixedDelay(task, Duration.ofDays(1));
         try {
             // Removes this scheduler's error handler, which would swallow the errors that the application's handler
             // must get.

@@ -29,15 +29,12 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.task.TaskDecorator;
-import org.springframework.core.task.VirtualThreadTaskExecutor;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.concurrent.ConcurrentTaskScheduler;
 import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.scheduling.support.TaskUtils;
-import org.springframework.util.ClassUtils;
 import org.springframework.util.ErrorHandler;
-import org.springframework.util.StringUtils;
 
 /**
  * The settings of one of the application's schedulers. A run has a thread of its own with these settings, so that it never waits
@@ -125,17 +122,11 @@ final class SchedulerSettings {
 
     private boolean readHooks(TaskScheduler scheduler, LibraryName decoratorField, LibraryName errorHandlerField)
             throws NoSuchFieldException {
-        decorator = setting(scheduler, decoratorField, TaskDecorator.class).orElse(decorator);
-        errorHandler = setting(scheduler, errorHandlerField, ErrorHandler.class).orElse(errorHandler);
+        decorator = PrivateFields.read(scheduler, decoratorField, TaskDecorator.class)
+                .orElse(decorator);
+        errorHandler = PrivateFields.read(scheduler, errorHandlerField, ErrorHandler.class)
+                .orElse(errorHandler);
         return true;
-    }
-
-    /** Reads a setting of the scheduler. The result is empty if the scheduler has no such setter, as before Boot 3.4. */
-    private static <T> Optional<T> setting(TaskScheduler scheduler, LibraryName name, Class<T> type)
-            throws NoSuchFieldException {
-        return ClassUtils.hasMethod(scheduler.getClass(), "set" + StringUtils.capitalize(name.member()), type)
-                ? PrivateFields.read(scheduler, name, type)
-                : Optional.empty();
     }
 
     private boolean readThreads(ScheduledThreadPoolExecutor pool, boolean hasChosenSize) {
@@ -153,7 +144,8 @@ final class SchedulerSettings {
         }
         ThreadFactory given = scheduler.getThreadFactory();
         if (PrivateFields.read(scheduler, ASYNC_VIRTUAL_THREADS, Object.class).isPresent()) {
-            threads = new VirtualThreadTaskExecutor(scheduler.getThreadNamePrefix()).getVirtualThreadFactory();
+            threads =
+                    Thread.ofVirtual().name(scheduler.getThreadNamePrefix(), 0).factory();
         } else {
             threads = given == null ? scheduler::createThread : given;
         }
@@ -180,6 +172,7 @@ final class SchedulerSettings {
     }
 
     /** Gives a thread the application's class loader, unless the scheduler's factory has chosen one. */
+    @SuppressWarnings("ReferenceEquality")
     ThreadFactory threads(@Nullable ClassLoader application) {
         return task -> {
             Thread thread = threads.newThread(task);

@@ -74,6 +74,7 @@ final class Schedulers extends TaskSchedulerRouter {
     }
 
     /** The application has chosen the size if it has made the scheduler itself, or has set the property for that of Boot. */
+    @SuppressWarnings("ReferenceEquality")
     private boolean hasChosenSize(TaskScheduler scheduler) {
         if (beans == null) {
             return false;

@@ -1,11 +1,10 @@
 package dev.highlander.spring.internal.singleton;
 
 import java.lang.System.Logger.Level;
+import java.lang.management.ManagementFactory;
 import java.util.HashSet;
 import java.util.Set;
-import java.util.concurrent.ForkJoinPool;
-import java.util.concurrent.ForkJoinWorkerThread;
-import java.util.concurrent.ThreadFactory;
+import jdk.management.VirtualThreadSchedulerMXBean;
 
 /**
  * Adds a carrier thread for each loop on a virtual thread. A virtual thread keeps its carrier while it computes, so on one processor a
@@ -20,22 +19,17 @@ final class CarrierThreads {
 
     private CarrierThreads() {}
 
-    /** Whether a virtual thread keeps its carrier while it waits in {@code synchronized} code, so that requests can take all carriers. */
-    static boolean canBePinned() {
-        return Runtime.version().feature() < 24;
-    }
-
     /** Does nothing if the user has set the number of carriers. */
-    static synchronized void addCarrierForLoop(String loop, ThreadFactory virtual) {
+    static synchronized void addCarrierForLoop(String loop) {
         if (System.getProperty(PARALLELISM_PROPERTY) != null
                 || System.getProperty("jdk.virtualThreadScheduler.maxPoolSize") != null
                 || !LOOPS_WITH_CARRIER.add(loop)) {
             return;
         }
         try {
-            ForkJoinPool scheduler = scheduler(virtual);
-            ForkJoinPool.class.getMethod("setParallelism", int.class).invoke(scheduler, scheduler.getParallelism() + 1);
-        } catch (ReflectiveOperationException | RuntimeException e) {
+            var scheduler = ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
+            scheduler.setParallelism(scheduler.getParallelism() + 1);
+        } catch (LinkageError | RuntimeException e) { // an image from jlink may lack jdk.management
             LOG.log(
                     Level.WARNING,
                     "Highlander could not add a carrier thread for the loop " + loop
@@ -43,15 +37,5 @@ final class CarrierThreads {
                             + " to the number of processors plus the number of loops.",
                     e);
         }
-    }
-
-    /** Before Java 24, a carrier is the only public way to the scheduler. */
-    private static ForkJoinPool scheduler(ThreadFactory virtual) {
-        virtual.newThread(() -> {}).start(); // so that a carrier exists
-        return Thread.getAllStackTraces().keySet().stream()
-                .filter(thread -> thread.getClass().getName().equals("jdk.internal.misc.CarrierThread"))
-                .map(carrier -> ((ForkJoinWorkerThread) carrier).getPool())
-                .findAny()
-                .orElseThrow();
     }
 }

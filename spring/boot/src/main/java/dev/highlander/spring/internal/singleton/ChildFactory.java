@@ -49,7 +49,6 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.Lifecycle;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.core.env.Environment;
-import org.springframework.core.task.VirtualThreadTaskExecutor;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.util.ReflectionUtils;
 
@@ -265,17 +264,16 @@ final class ChildFactory {
         };
     }
 
-    /** Follows {@code spring.threads.virtual.enabled}, which Boot also ignores before Java 21. */
+    /** Follows {@code spring.threads.virtual.enabled}. */
     private ChildSpec onThreadOfLoop(ChildSpec loop) {
-        if (Runtime.version().feature() < 21
-                || !beans.getBean(ConfigurableApplicationContext.ENVIRONMENT_BEAN_NAME, Environment.class)
-                        .getProperty("spring.threads.virtual.enabled", Boolean.class, false)) {
+        if (!beans.getBean(ConfigurableApplicationContext.ENVIRONMENT_BEAN_NAME, Environment.class)
+                .getProperty("spring.threads.virtual.enabled", Boolean.class, false)) {
             return loop;
         }
-        ThreadFactory virtual = new VirtualThreadTaskExecutor(loop.id() + "-").getVirtualThreadFactory();
+        ThreadFactory virtual = Thread.ofVirtual().name(loop.id() + "-", 0).factory();
         ClassLoader loader = Thread.currentThread().getContextClassLoader();
-        CarrierThreads.addCarrierForLoop(loop.id(), virtual);
-        return (CarrierThreads.canBePinned() ? WorkKind.COMPONENT.withOutageGrace(loop) : loop).threads(work -> {
+        CarrierThreads.addCarrierForLoop(loop.id());
+        return loop.threads(work -> {
             Thread thread = virtual.newThread(work);
             thread.setContextClassLoader(loader);
             return thread;

@@ -26,6 +26,7 @@ public record OtherContextCheck(ConfigurableListableBeanFactory beans)
 
     /** Spring also sends this event when a child context is refreshed. An exception fails that refresh. */
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public void onApplicationEvent(ContextRefreshedEvent event) {
         ConfigurableListableBeanFactory refreshed = beansOf(event.getApplicationContext());
         if (refreshed != null && refreshed != beans) {

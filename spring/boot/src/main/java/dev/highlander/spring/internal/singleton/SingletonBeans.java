@@ -199,7 +199,7 @@ final class SingletonBeans {
     /** Wraps the child only to check it, so that a mistake fails the application's start. */
     static void refuseWhatCannotRun(Highlander highlander, SingletonBean singleton) {
         try {
-            ChildSpec unused = highlander.wrap(singleton.key(), singleton.child());
+            ChildSpec _ = highlander.wrap(singleton.key(), singleton.child());
         } catch (IllegalArgumentException e) {
             throw SingletonProblems.badSingleton(singleton.origin(), e);
         }

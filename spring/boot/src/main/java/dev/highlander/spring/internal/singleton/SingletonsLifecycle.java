@@ -41,7 +41,6 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.SmartApplicationListener;
-import org.springframework.util.ClassUtils;
 
 /**
  * Starts the application's singletons last and stops them first, so that the beans they use are available. Each start of the
@@ -59,9 +58,6 @@ public final class SingletonsLifecycle
     public static final String BEAN = "highlanderSingletons";
 
     private static final System.Logger LOG = System.getLogger("dev.highlander.spring");
-
-    /** A context tells that it is closing since Boot 3.4. Before that there is only its event, which may be delivered late. */
-    private static final boolean TELLS_CLOSED = ClassUtils.hasMethod(ConfigurableApplicationContext.class, "isClosed");
 
     private final Highlander highlander;
     private final ConfigurableListableBeanFactory beans;
@@ -89,7 +85,6 @@ public final class SingletonsLifecycle
     private volatile @Nullable Set<String> known;
 
     private volatile List<RefreshedSchedule> refreshed = List.of();
-    private volatile boolean hasHeardClose;
     private final Switches switches;
 
     @GuardedBy("this")
@@ -190,9 +185,8 @@ public final class SingletonsLifecycle
             health.refreshed(refreshed.stream()
                     .flatMap(each -> each.follow(this).stream())
                     .toList());
-            CompletableFuture<?> unused = followSwitches(); // as in plain Spring, a new bean's schedules are on
+            CompletableFuture<?> _ = followSwitches(); // as in plain Spring, a new bean's schedules are on
         } else if (closed.getApplicationContext().equals(context)) {
-            hasHeardClose = true;
             stopBeforeWhatJobsUse();
             order.stopBeforeFlows();
         }
@@ -424,9 +418,7 @@ public final class SingletonsLifecycle
     }
 
     private boolean isClosing() {
-        return TELLS_CLOSED
-                ? context instanceof ConfigurableApplicationContext application && application.isClosed()
-                : hasHeardClose;
+        return context instanceof ConfigurableApplicationContext application && application.isClosed();
     }
 
     private Set<Key> keysOfJobs() {

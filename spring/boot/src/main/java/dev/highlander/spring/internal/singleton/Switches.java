@@ -45,7 +45,7 @@ final class Switches {
     }
 
     private void changed() {
-        CompletableFuture<?> unused = onChange.get();
+        CompletableFuture<?> _ = onChange.get();
     }
 
     /** Whether {@code bean} is switched off. The health shows the answer, and each later change is reported. */
@@ -86,8 +86,7 @@ final class Switches {
                         + " on all instances, call highlander.request(Request.pause(\"{1}\")).",
                 bean.origin(),
                 bean.key());
-        var unused = CompletableFuture.allOf(
-                        jobs.stream().map(OpenJob::switchOff).toArray(CompletableFuture<?>[]::new))
+        var _ = CompletableFuture.allOf(jobs.stream().map(OpenJob::switchOff).toArray(CompletableFuture<?>[]::new))
                 .thenRun(() -> Daemons.thread("highlander-stop " + bean.key(), () -> close(singleton, stop))
                         .start());
         return stop;

@@ -31,6 +31,7 @@ public final class TransitionEvents implements SingletonListener, ApplicationLis
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public void onApplicationEvent(ContextClosedEvent event) {
         closing |= event.getApplicationContext() == context;
     }

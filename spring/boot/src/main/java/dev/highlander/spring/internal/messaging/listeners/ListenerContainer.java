@@ -130,7 +130,7 @@ public abstract class ListenerContainer extends Receiver {
         return new AsyncTaskExecutor() {
             @Override
             public void execute(Runnable consumer) {
-                CompletableFuture<Void> unused = submitCompletable(consumer);
+                CompletableFuture<Void> _ = submitCompletable(consumer);
             }
 
             @Override

@@ -182,7 +182,7 @@ public final class Listeners {
     }
 
     private void switched() {
-        CompletableFuture<?> unused = onSwitch.get();
+        CompletableFuture<?> _ = onSwitch.get();
     }
 
     public boolean isSwitchedOff(Key key) {

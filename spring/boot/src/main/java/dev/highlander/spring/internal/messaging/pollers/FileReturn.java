@@ -48,7 +48,7 @@ final class FileReturn {
                 return;
             }
         }
-        var unused = attempt.whenComplete((none, failure) -> {
+        var _ = attempt.whenComplete((none, failure) -> {
             if (failure != null) {
                 reportFailure(failure.getCause());
             }
