@@ -74,32 +74,32 @@
     </argLine>
 
     <!-- Versions that are used more than once. docs/dependencies.md and proof/dependencies.md say why. -->
-    <micrometer.version>1.17.2</micrometer.version>
-    <jackson.version>3.2.4</jackson.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <jackson.version>3.3.1</jackson.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <camel.version>4.22.3</camel.version>
+    <camel.version>4.24.0</camel.version>
     <paho.version>1.2.5</paho.version>
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <cron-utils.version>9.2.1</cron-utils.version>
-    <logback.version>1.6.6</logback.version>
-    <spring-boot4.version>4.2.0</spring-boot4.version>
-    <spring-boot4.pgjdbc.version>42.7.14</spring-boot4.pgjdbc.version>
+    <logback.version>1.6.10</logback.version>
+    <spring-boot4.version>4.2.1</spring-boot4.version>
+    <spring-boot4.pgjdbc.version>42.7.15</spring-boot4.pgjdbc.version>
     <spring-boot3.version>3.5.16</spring-boot3.version>
     <spring-boot3.pgjdbc.version>42.7.11</spring-boot3.pgjdbc.version>
     <junit.version>6.1.3</junit.version>
-    <surefire.version>3.6.1</surefire.version>
-    <snakeyaml-engine.version>3.0.1</snakeyaml-engine.version>
-    <mongodb-driver.version>5.15.0</mongodb-driver.version>
+    <surefire.version>3.7.0</surefire.version>
+    <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
+    <mongodb-driver.version>5.17.0</mongodb-driver.version>
     <hikaricp.version>7.1.0</hikaricp.version>
-    <shedlock.version>7.10.1</shedlock.version>
-    <tomcat-jdbc.version>11.0.29</tomcat-jdbc.version>
-    <tomcat-dbcp.version>11.0.18</tomcat-dbcp.version>
+    <shedlock.version>7.12.0</shedlock.version>
+    <tomcat-jdbc.version>11.0.30</tomcat-jdbc.version>
+    <tomcat-dbcp.version>11.0.30</tomcat-dbcp.version>
     <commons-dbcp2.version>2.14.0</commons-dbcp2.version>
-    <c3p0.version>0.11.2</c3p0.version>
-    <agroal.version>3.2.1</agroal.version>
-    <h2.version>2.4.240</h2.version>
-    <mariadb-java-client.version>3.5.11</mariadb-java-client.version>
-    <mysql-connector-j.version>9.5.0</mysql-connector-j.version>
+    <c3p0.version>0.15.1</c3p0.version>
+    <agroal.version>3.3</agroal.version>
+    <h2.version>2.6.260</h2.version>
+    <mariadb-java-client.version>4.0.0</mariadb-java-client.version>
+    <mysql-connector-j.version>26.10.0</mysql-connector-j.version>
     <postgres13.version>13.22.0</postgres13.version>
   </properties>
 
@@ -130,13 +130,13 @@
       <dependency>
         <groupId>org.postgresql</groupId>
         <artifactId>postgresql</artifactId>
-        <version>42.7.14</version>
+        <version>42.7.15</version>
       </dependency>
       <!-- pgjdbc's annotations must be on the path when compiling, or javac warns. -->
       <dependency>
         <groupId>org.checkerframework</groupId>
         <artifactId>checker-qual</artifactId>
-        <version>3.55.1</version>
+        <version>4.5.0</version>
         <scope>compile</scope>
       </dependency>
       <dependency>
@@ -149,7 +149,7 @@
       <dependency>
         <groupId>org.jgroups</groupId>
         <artifactId>jgroups</artifactId>
-        <version>5.5.7.Final</version>
+        <version>5.5.9.Final</version>
       </dependency>
       <dependency>
         <groupId>tools.jackson.core</groupId>
@@ -196,7 +196,7 @@
       <dependency>
         <groupId>org.awaitility</groupId>
         <artifactId>awaitility</artifactId>
-        <version>4.3.0</version>
+        <version>4.4.1</version>
       </dependency>
     </dependencies>
   </dependencyManagement>
@@ -242,7 +242,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-source-plugin</artifactId>
-          <version>3.4.0</version>
+          <version>3.5.0</version>
           <executions>
             <execution>
               <id>sources</id>
@@ -289,7 +289,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.9.1</version>
         <executions>
           <execution>
             <id>guarded-by</id>
@@ -580,7 +580,7 @@
           <plugin>
             <groupId>org.jacoco</groupId>
             <artifactId>jacoco-maven-plugin</artifactId>
-            <version>0.8.15</version>
+            <version>0.8.16</version>
             <executions>
               <execution>
                 <id>record</id>
@@ -616,7 +616,7 @@
             <plugin>
               <groupId>org.pitest</groupId>
               <artifactId>pitest-maven</artifactId>
-              <version>1.30.0</version>
+              <version>1.30.2</version>
               <dependencies>
                 <dependency>
                   <groupId>org.pitest</groupId>

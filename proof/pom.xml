@@ -21,7 +21,7 @@
   </modules>
 
   <properties>
-    <selenium.version>4.38.0</selenium.version>
+    <selenium.version>4.55.0</selenium.version>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.source.skip>true</maven.source.skip>

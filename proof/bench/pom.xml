@@ -14,14 +14,14 @@
   <description>The same faults on other ways to run one of something, beside ours, in one run. Not published.</description>
 
   <properties>
-    <db-scheduler.version>16.7.1</db-scheduler.version>
-    <spring-integration.version>7.0.5</spring-integration.version>
-    <spring.version>7.0.9</spring.version>
-    <micrometer.version>1.16.7</micrometer.version>
+    <db-scheduler.version>16.12.0</db-scheduler.version>
+    <spring-integration.version>7.2.1</spring-integration.version>
+    <spring.version>7.1.1</spring.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <curator.version>5.9.0</curator.version>
-    <pekko.version>1.7.0</pekko.version>
+    <pekko.version>1.7.1</pekko.version>
     <fabric8.version>8.0.0</fabric8.version>
-    <spring-data-redis.version>4.0.6</spring-data-redis.version>
+    <spring-data-redis.version>4.2.1</spring-data-redis.version>
   </properties>
 
   <dependencyManagement>
@@ -43,24 +43,29 @@
       <dependency>
         <groupId>com.typesafe</groupId>
         <artifactId>config</artifactId>
-        <version>1.4.9</version>
+        <version>1.4.10</version>
       </dependency>
       <dependency>
         <groupId>org.scala-lang</groupId>
         <artifactId>scala-library</artifactId>
         <version>2.13.18</version>
       </dependency>
-      <!-- fabric8 and its Jackson ask for different versions of it. -->
+      <!-- fabric8 and its Jackson ask for different versions of these. -->
       <dependency>
         <groupId>org.snakeyaml</groupId>
         <artifactId>snakeyaml-engine</artifactId>
-        <version>3.1.1</version>
+        <version>3.2</version>
+      </dependency>
+      <dependency>
+        <groupId>com.fasterxml.jackson.core</groupId>
+        <artifactId>jackson-annotations</artifactId>
+        <version>2.23</version>
       </dependency>
       <!-- So do Curator and Jedis. -->
       <dependency>
         <groupId>com.google.errorprone</groupId>
         <artifactId>error_prone_annotations</artifactId>
-        <version>2.41.0</version>
+        <version>2.54.0</version>
       </dependency>
     </dependencies>
   </dependencyManagement>

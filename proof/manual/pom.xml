@@ -16,7 +16,7 @@
   <properties>
     <!-- A test compiles the examples, so the analysis can't see which libraries they use. -->
     <mdep.analyze.skip>true</mdep.analyze.skip>
-    <db-scheduler.version>16.7.1</db-scheduler.version>
+    <db-scheduler.version>16.12.0</db-scheduler.version>
     <curator.version>5.9.0</curator.version>
     <fabric8.version>8.0.0</fabric8.version>
   </properties>

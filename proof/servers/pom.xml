@@ -16,13 +16,13 @@
   <properties>
     <forkCount>2</forkCount>
 
-    <xz.version>1.12</xz.version>
+    <xz.version>1.13</xz.version>
 
     <postgres14.version>14.20.0</postgres14.version>
     <postgres15.version>15.19.0</postgres15.version>
     <postgres16.version>16.15.0</postgres16.version>
     <postgres17.version>17.11.0</postgres17.version>
-    <postgres18.version>18.6.0</postgres18.version>
+    <postgres18.version>18.7.0</postgres18.version>
 
     <!-- Set by the profiles below. Elsewhere nothing is downloaded, and tests that start a server are skipped. -->
     <postgres.platform>none</postgres.platform>

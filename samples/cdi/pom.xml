@@ -7,7 +7,7 @@
   <version>1.0-SNAPSHOT</version>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <highlander.version>0.15.0-SNAPSHOT</highlander.version>
   </properties>
@@ -21,7 +21,7 @@
     <dependency>
       <groupId>org.jboss.weld.se</groupId>
       <artifactId>weld-se-core</artifactId>
-      <version>6.0.4.Final</version>
+      <version>6.0.5.Final</version>
     </dependency>
 
     <dependency>
@@ -45,7 +45,6 @@
   </dependencies>
 
   <build>
-    <!-- The defaults of Maven 3.8 are too old for Java 17, and run no test of JUnit Jupiter. -->
     <plugins>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
@@ -53,7 +52,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
       </plugin>
     </plugins>
   </build>

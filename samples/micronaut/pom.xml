@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.micronaut.platform</groupId>
     <artifactId>micronaut-parent</artifactId>
-    <version>4.10.8</version>
+    <version>4.10.12</version>
     <relativePath/>
   </parent>
 
@@ -16,7 +16,9 @@
 
   <properties>
     <packaging>jar</packaging>
-    <micronaut.version>4.10.8</micronaut.version>
+    <jdk.version>25</jdk.version>
+    <release.version>25</release.version>
+    <micronaut.version>4.10.12</micronaut.version>
     <micronaut.runtime>netty</micronaut.runtime>
     <exec.mainClass>com.example.Application</exec.mainClass>
     <highlander.version>0.15.0-SNAPSHOT</highlander.version>
@@ -49,7 +51,7 @@
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-jdk-platform-logging</artifactId>
-      <version>2.0.18</version>
+      <version>2.0.20</version>
       <scope>runtime</scope>
     </dependency>
     <dependency>

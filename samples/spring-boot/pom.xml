@@ -2,11 +2,11 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
-  <!-- Works with Spring Boot 3.5 as well: write 3.5.16 instead of 4.2.0. -->
+  <!-- Works with Spring Boot 3.5 as well: write 3.5.16 instead of 4.2.1. -->
   <parent>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-parent</artifactId>
-    <version>4.2.0</version>
+    <version>4.2.1</version>
     <relativePath/>
   </parent>
 
@@ -15,6 +15,7 @@
   <version>1.0-SNAPSHOT</version>
 
   <properties>
+    <java.version>25</java.version>
     <highlander.version>0.15.0-SNAPSHOT</highlander.version>
   </properties>
 

@@ -72,13 +72,13 @@
     <dependency>
       <groupId>org.springframework.data</groupId>
       <artifactId>spring-data-mongodb</artifactId>
-      <version>5.1.1</version>
+      <version>5.2.1</version>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-tx</artifactId>
-      <version>7.0.9</version>
+      <version>7.1.1</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

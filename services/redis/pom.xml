@@ -26,7 +26,7 @@
     <dependency>
       <groupId>redis.clients</groupId>
       <artifactId>jedis</artifactId>
-      <version>7.4.1</version>
+      <version>8.0.2</version>
     </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>

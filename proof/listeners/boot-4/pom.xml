@@ -21,7 +21,7 @@
       -Dorg.springframework.boot.logging.LoggingSystem=none -Djava.util.logging.config.file=target/test-classes/logging.properties
     </test.options>
     <!-- The workflow newest-boot raises only this one, so that the starter is built as it is released. -->
-    <spring-boot4.version>4.2.0</spring-boot4.version>
+    <spring-boot4.version>4.2.1</spring-boot4.version>
     <!-- An application has starters, and uses what comes with them. -->
     <mdep.analyze.skip>true</mdep.analyze.skip>
   </properties>
@@ -126,7 +126,7 @@
     <dependency>
       <groupId>com.icegreen</groupId>
       <artifactId>greenmail</artifactId>
-      <version>2.1.13</version>
+      <version>2.1.19</version>
       <scope>test</scope>
       <!-- Boot's starter has the mail library. -->
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
@@ -224,7 +224,7 @@
           </execution>
         </executions>
       </plugin>
-      <!-- The drivers of Spring Boot 3.2, in which the fence must find the socket too. -->
+      <!-- The oldest supported drivers, in which the fence must find the socket too. -->
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>

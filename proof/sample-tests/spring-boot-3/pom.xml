@@ -211,7 +211,7 @@
                 <artifactItem>
                   <groupId>io.opentelemetry.javaagent</groupId>
                   <artifactId>opentelemetry-javaagent</artifactId>
-                  <version>2.23.0</version>
+                  <version>2.34.0</version>
                 </artifactItem>
                 <artifactItem>
                   <groupId>org.springframework.cloud</groupId>

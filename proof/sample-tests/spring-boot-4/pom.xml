@@ -15,7 +15,7 @@
   <description>Tests and drills of the sample on Boot 4. Not published.</description>
 
   <properties>
-    <spring-boot4.jackson.version>3.1.5</spring-boot4.jackson.version>
+    <spring-boot4.jackson.version>3.1.9</spring-boot4.jackson.version>
   </properties>
 
   <dependencyManagement>
@@ -195,12 +195,12 @@
                 <artifactItem>
                   <groupId>io.opentelemetry.javaagent</groupId>
                   <artifactId>opentelemetry-javaagent</artifactId>
-                  <version>2.23.0</version>
+                  <version>2.34.0</version>
                 </artifactItem>
                 <artifactItem>
                   <groupId>org.springframework.cloud</groupId>
                   <artifactId>spring-cloud-context</artifactId>
-                  <version>5.0.0</version>
+                  <version>5.1.1</version>
                 </artifactItem>
               </artifactItems>
               <outputDirectory>${project.build.directory}/twins</outputDirectory>

@@ -56,7 +56,7 @@ public final class PekkoNode {
     }
 
     private String settings() {
- return """
+        return """
             pekko {
               loglevel = ERROR
               stdout-loglevel = ERROR
@@ -70,11 +70,10 @@ public final class PekkoNode {
               }
             }
             """.formatted(arguments.lease().length().toMillis());
-}
+    }
 
     private ActorSystem<Void> takePart() throws IOException {
-        Config config = ConfigFactory.parseString(settings())
-                .withFallback(ConfigFactory.load());
+        Config config = ConfigFactory.parseString(settings()).withFallback(ConfigFactory.load());
         ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "bench", config);
         Cluster cluster = Cluster.get(Adapter.toClassic(system));
         cluster.registerOnMemberUp(() -> log.add(Line.Kind.READY, 0));
