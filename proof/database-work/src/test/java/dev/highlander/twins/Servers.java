@@ -78,7 +78,7 @@ final class Servers implements AutoCloseable {
     String urlOfApplication(Twin twin) {
         String address = "//127.0.0.1:" + port + "/" + database(twin);
         return setup == Setup.MARIADB
-                ? "jdbc:mariadb:" + address + "?user=root"
+                ? "jdbc:mariadb:" + address + "?user=root&sslMode=DISABLED"
                 : "jdbc:postgresql:" + address + "?user=app&password=app" + setup.urlOptions();
     }
 

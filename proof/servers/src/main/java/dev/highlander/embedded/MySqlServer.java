@@ -140,7 +140,8 @@ public final class MySqlServer implements LocalServer {
 
     @Override
     public String url(int at) {
-        return "jdbc:" + make.scheme + "://127.0.0.1:" + at + "/app?user=root";
+        // MariaDB has no certificate here, and its driver demands TLS by default.
+        return "jdbc:" + make.scheme + "://127.0.0.1:" + at + "/app?user=root" + (make == Make.MARIADB ? "&sslMode=DISABLED" : "");
     }
 
     @Override

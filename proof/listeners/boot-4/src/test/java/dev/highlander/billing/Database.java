@@ -27,6 +27,6 @@ enum Database {
 
     String urlOfApplication(int port) {
         return "jdbc:" + (this == POSTGRES ? "postgresql" : "mariadb") + "://127.0.0.1:" + port
-                + "/app?user=app&password=app";
+                + "/app?user=app&password=app" + (this == MARIADB ? "&sslMode=DISABLED" : "");
     }
 }
