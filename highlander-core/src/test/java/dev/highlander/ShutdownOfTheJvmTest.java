@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
 import java.util.logging.Level;
@@ -198,11 +199,19 @@ class ShutdownOfTheJvmTest {
         }
     }
 
+    /** On two cores, a single {@code supplyAsync} of the application does the same. */
+    private static void occupyCommonPool() {
+        for (int i = 0; i < ForkJoinPool.getCommonPoolParallelism(); i++) {
+            ForkJoinPool.commonPool().execute(new Semaphore(0)::acquireUninterruptibly);
+        }
+    }
+
     /** Its child waits in {@link System#exit} for the shutdown hook, so the hook must not wait for the child. */
     static final class ExitingChild {
         private ExitingChild() {}
 
         public static void main(String[] args) throws Exception {
+            occupyCommonPool();
             CountDownLatch ready = new CountDownLatch(1);
             ChildSpec task = ChildSpec.task("relay", () -> {
                 ready.await();
@@ -239,6 +248,7 @@ class ShutdownOfTheJvmTest {
         private ExitingStop() {}
 
         public static void main(String[] args) throws Exception {
+            occupyCommonPool();
             ScriptedLocks locks = new ScriptedLocks(Time.system());
             Singleton singleton = Highlander.with(locks)
                     .start(ChildSpec.service("relay", () -> () -> System.exit(7))

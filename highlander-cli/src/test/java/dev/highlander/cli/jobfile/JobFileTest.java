@@ -284,7 +284,7 @@ class JobFileTest {
                 arguments("jobs:\n  a-${STAGE}: {shell: x, every: 1h}\n", 2, "unresolved variable ${STAGE}"),
                 arguments(job("shell: x\nevery: 1h\nsame-machine: $(STAGE)"), 5, "unresolved variable $(STAGE)"),
                 arguments(job("user: u"), 2, "nothing to run"),
-                arguments("jobs:\n  a:\n\tshell: x\n", 3, "tab"),
+                arguments("jobs:\n  -\ta: x\n", 2, "has a tab"),
                 arguments(job("shell:x\nuser: u"), 3, "no colon and space"),
                 arguments(job("shell: x\0"), 3, "U+0000"),
                 arguments(job("shell: \u201cx\u201d"), 3, "curly quotes"),

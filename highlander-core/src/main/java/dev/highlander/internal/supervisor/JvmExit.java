@@ -1,5 +1,6 @@
 package dev.highlander.internal.supervisor;
 
+import dev.highlander.internal.thread.Daemons;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -32,7 +33,7 @@ public final class JvmExit {
     public static void ifCalledBy(Thread interrupted, Runnable then) {
         SOON.execute(() -> {
             if (isCalledBy(interrupted)) {
-                then.run();
+                runAside(then);
             }
         });
     }
@@ -41,11 +42,16 @@ public final class JvmExit {
     static void whenCalledBy(Thread thread, Runnable then) {
         SOON.execute(() -> {
             if (hasBegun() && isCalledBy(thread)) {
-                then.run();
+                runAside(then);
             } else if (thread.isAlive()) {
                 whenCalledBy(thread, then);
             }
         });
+    }
+
+    /** The JDK's timer must not run the user's listeners, and the application may occupy the common pool. */
+    private static void runAside(Runnable then) {
+        Daemons.shared("highlander-exit", then).start();
     }
 
     /** Reading a stack is slow, so only a waiting thread is looked at. */

@@ -153,7 +153,7 @@ public final class ServiceChild<S> implements Child, OwnedThreads.Marking, WorkP
             made.start(); // if this throws for lack of a thread, the kill tries again
             stopper = made;
             // Unlike a task, this child has threads that work on during the shutdown hooks, so an exit is no end.
-            JvmExit.whenCalledBy(made, () -> stopFailure.completeAsync(() -> StopFailedException.calledSystemExit(id)));
+            JvmExit.whenCalledBy(made, () -> stopFailure.complete(StopFailedException.calledSystemExit(id)));
         }
     }
 

@@ -92,7 +92,7 @@ public final class TaskChild implements Child, OwnedThreads.Marking {
         } finally {
             thread.interrupt();
         }
-        JvmExit.ifCalledBy(thread, () -> ended.completeAsync(Exit::stopped));
+        JvmExit.ifCalledBy(thread, () -> ended.complete(Exit.stopped()));
     }
 
     @Override

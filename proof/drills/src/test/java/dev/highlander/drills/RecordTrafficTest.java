@@ -173,7 +173,7 @@ final class RecordTrafficTest {
     }
 
     private static String withMariaDbDriver(String url) {
-        return url.replace("jdbc:mysql:", "jdbc:mariadb:");
+        return url.replace("jdbc:mysql:", "jdbc:mariadb:") + (url.contains("sslMode") ? "" : "&sslMode=DISABLED");
     }
 
     /** The lease is so long that the first settle never ends. */

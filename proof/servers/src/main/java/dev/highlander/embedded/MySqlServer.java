@@ -141,7 +141,8 @@ public final class MySqlServer implements LocalServer {
     @Override
     public String url(int at) {
         // MariaDB has no certificate here, and its driver demands TLS by default.
-        return "jdbc:" + make.scheme + "://127.0.0.1:" + at + "/app?user=root" + (make == Make.MARIADB ? "&sslMode=DISABLED" : "");
+        return "jdbc:" + make.scheme + "://127.0.0.1:" + at + "/app?user=root"
+                + (make == Make.MARIADB ? "&sslMode=DISABLED" : "");
     }
 
     @Override

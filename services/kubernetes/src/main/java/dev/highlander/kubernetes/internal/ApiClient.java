@@ -1,14 +1,16 @@
 package dev.highlander.kubernetes.internal;
 
+import dev.highlander.internal.thread.Daemons;
 import dev.highlander.internal.thread.Untraced;
 import dev.highlander.store.spi.StoreException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.net.http.HttpResponse.BodySubscribers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -17,13 +19,15 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Flow;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.annotation.concurrent.GuardedBy;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -107,11 +111,14 @@ public final class ApiClient implements AutoCloseable {
 
     /** The client's own timeout would not cover the body. */
     private Reply exchange(Link link, HttpRequest.Builder request, long deadline) {
-        var pending = Untraced.call(() ->
-                link.client.sendAsync(link.withBearerToken(request), BodyHandlers.ofString(StandardCharsets.UTF_8)));
-        var _ = pending.thenRun(() -> answered(link.client));
+        Future<Reply> pending = begin(() -> {
+            var response =
+                    link.client.send(link.withBearerToken(request), BodyHandlers.ofString(StandardCharsets.UTF_8));
+            answered(link.client);
+            return reply(response, response.body());
+        });
         try {
-            return reply(pending.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS));
+            return pending.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
             timedOut(link);
             abandon(pending).forEach(old -> old.cancel(true));
@@ -132,56 +139,36 @@ public final class ApiClient implements AutoCloseable {
      */
     Optional<Reply> watch(String path, Predicate<Json> events) throws InterruptedException {
         Link link = link(false);
-        Lines lines = new Lines(events);
-        var pending = Untraced.call(() -> link.client.sendAsync(
-                link.withBearerToken(request(path)),
-                head -> head.statusCode() == 200
-                        ? BodySubscribers.fromLineSubscriber(lines, any -> "", StandardCharsets.UTF_8, "\n")
-                        : BodySubscribers.ofString(StandardCharsets.UTF_8)));
+        Future<Optional<Reply>> pending = begin(() -> follow(link, path, events));
         try {
-            CompletableFuture.anyOf(pending, lines.ended).get();
-            return lines.ended.isDone()
-                    ? Optional.empty()
-                    : Optional.of(reply(pending.get())).filter(reply -> !reply.isSuccess());
+            return pending.get();
         } catch (ExecutionException e) {
             throw failed(e);
         } finally {
-            lines.ended.complete(null);
             pending.cancel(true);
         }
     }
 
-    /** Passes each line of a watch to {@code events}, until that returns false. */
-    private static final class Lines implements Flow.Subscriber<String> {
-        private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
-        private final Predicate<Json> events;
-
-        Lines(Predicate<Json> events) {
-            this.events = events;
-        }
-
-        @Override
-        public void onSubscribe(Flow.Subscription subscription) {
-            var _ = ended.whenComplete((any, failure) -> subscription.cancel());
-            subscription.request(Long.MAX_VALUE);
-        }
-
-        @Override
-        public void onNext(String line) {
-            if (!ended.isDone() && !events.test(Json.parse(line))) {
-                ended.complete(null);
+    private Optional<Reply> follow(Link link, String path, Predicate<Json> events)
+            throws IOException, InterruptedException {
+        var response = link.client.send(link.withBearerToken(request(path)), BodyHandlers.ofLines());
+        try (Stream<String> lines = response.body()) {
+            if (response.statusCode() != 200) {
+                return Optional.of(reply(response, lines.collect(Collectors.joining("\n"))))
+                        .filter(reply -> !reply.isSuccess());
             }
+            var _ = lines.map(Json::parse).allMatch(events);
+            return Optional.empty();
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
         }
+    }
 
-        @Override
-        public void onError(Throwable failure) {
-            ended.completeExceptionally(failure);
-        }
-
-        @Override
-        public void onComplete() {
-            ended.complete(null);
-        }
+    /** Gives a request its own thread, because {@code sendAsync} answers on the common pool, which the application may occupy. */
+    private static <T> Future<T> begin(Callable<T> request) {
+        FutureTask<T> task = new FutureTask<>(request);
+        Daemons.thread("highlander-kubernetes-request", Untraced.of(task)).start();
+        return task;
     }
 
     private HttpRequest.Builder request(String path) {
@@ -190,13 +177,13 @@ public final class ApiClient implements AutoCloseable {
                 .header("User-Agent", "highlander");
     }
 
-    private static Reply reply(HttpResponse<String> response) {
+    private static Reply reply(HttpResponse<?> response, String body) {
         long seconds = response.headers()
                 .firstValue("Retry-After")
                 .filter(value -> value.matches("\\d{1,6}"))
                 .map(Long::parseLong)
                 .orElse(0L);
-        return new Reply(response.statusCode(), Json.parse(response.body()), Duration.ofSeconds(seconds));
+        return new Reply(response.statusCode(), Json.parse(body), Duration.ofSeconds(seconds));
     }
 
     private record Link(HttpClient client, Optional<String> token, long answers) {

@@ -203,7 +203,8 @@ abstract class SingletonRequestsContract {
     /** The JDK's client answers on the common pool, which may have a single thread, so the request must not block that. */
     private CompletableFuture<String> begin(ApplicationContext application, HttpMethod method) {
         return CompletableFuture.supplyAsync(
-                () -> send(application, method, URI.create("http://relay.singleton/queue")), Thread::startVirtualThread);
+                () -> send(application, method, URI.create("http://relay.singleton/queue")),
+                Thread::startVirtualThread);
     }
 
     @Test
