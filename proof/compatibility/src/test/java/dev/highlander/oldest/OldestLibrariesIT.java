@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.embedded.PostgresServer;
 import java.io.File;
+import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -123,7 +124,7 @@ class OldestLibrariesIT {
         }
     }
 
-    private static List<String> application(List<String> libraries) throws Exception {
+    private List<String> application(List<String> libraries) throws Exception {
         List<String> path = new ArrayList<>(libraries);
         path.removeIf(jar -> jar.matches(".*/(mongodb|amqp|kafka)/.*")); // Boot would connect to their default ports
         PostgresServer server = PostgresServer.shared(18);
@@ -133,7 +134,7 @@ class OldestLibrariesIT {
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
-                String.join(File.pathSeparator, path) + File.pathSeparator + "target/test-classes",
+                String.join(File.pathSeparator, path) + File.pathSeparator + onlyTheApplication(),
                 Application.class.getName(),
                 "--server.address=127.0.0.1",
                 "--server.port=0",
@@ -143,6 +144,15 @@ class OldestLibrariesIT {
                 "--highlander.lease=16s",
                 "--management.endpoints.web.exposure.include=*",
                 "--management.endpoint.health.show-components=always");
+    }
+
+    /** Boot scans the package of the application, and 4.0.0 fails on the annotations of this test, whose classes it lacks. */
+    private Path onlyTheApplication() throws IOException {
+        String file = Application.class.getName().replace('.', '/') + ".class";
+        Path classes = directory.resolve("classes");
+        Files.createDirectories(classes.resolve(file).getParent());
+        Files.copy(Path.of("target/test-classes", file), classes.resolve(file));
+        return classes;
     }
 
     private String run(List<String> words, int status) throws Exception {
