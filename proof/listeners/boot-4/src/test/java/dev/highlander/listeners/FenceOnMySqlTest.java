@@ -15,6 +15,7 @@ import dev.highlander.embedded.MySqlServer.Make;
 import dev.highlander.internal.singleton.TermFence;
 import dev.highlander.jdbc.JdbcLocks;
 import dev.highlander.jdbc.datasource.TermDataSource;
+import dev.highlander.jdbc.internal.connection.Abort;
 import dev.highlander.jdbc.internal.connection.DriverSocket;
 import dev.highlander.jdbc.internal.connection.KnownDriver;
 import dev.highlander.lock.Loss;
@@ -305,7 +306,7 @@ class FenceOnMySqlTest extends FenceFixture {
         if (kind == KnownDriver.MARIADB) {
             socket.close();
         } else {
-            connection.abort(Runnable::run);
+            Abort.inDriver(connection);
         }
 
         assertThatThrownBy(() -> call.get(2, TimeUnit.MINUTES)).hasCauseInstanceOf(SQLException.class);

@@ -8,6 +8,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.pool.ProxyConnection;
 import dev.highlander.embedded.PostgresServer;
 import java.io.StringReader;
+import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLClientInfoException;
 import java.sql.SQLException;
@@ -98,19 +99,27 @@ class ConnectionProxyTest {
     /** Callers follow such methods until they reach the driver. A proxy that returned itself would keep them in that loop. */
     @Test
     void a_pools_own_method_returns_the_connection_of_the_driver() throws Exception {
-        var pool = new org.apache.tomcat.jdbc.pool.DataSource();
-        pool.setDataSource(driver);
-        pool.setInitialSize(1);
-        try {
-            inOneTerm(() -> {
-                try (Connection connection = TermDataSource.of(pool).getConnection()) {
-                    assertThat(((PooledConnection) connection).getConnection()).isInstanceOf(PgConnection.class);
-                    return null;
-                }
-            });
-        } finally {
-            pool.close();
-        }
+        DataSource pool = new PGSimpleDataSource() {
+            @Override
+            public Connection getConnection() throws SQLException {
+                return likeTomcats(driver.getConnection());
+            }
+        };
+        inOneTerm(() -> {
+            try (Connection connection = TermDataSource.ofPool(pool).getConnection()) {
+                assertThat(((PooledConnection) connection).getConnection()).isInstanceOf(PgConnection.class);
+                return null;
+            }
+        });
+    }
+
+    /** Tomcat's pool has such handles before 11.0.30. */
+    private static Connection likeTomcats(Connection own) {
+        return (Connection) Proxy.newProxyInstance(
+                ConnectionProxyTest.class.getClassLoader(),
+                new Class<?>[] {Connection.class, PooledConnection.class},
+                (_, method, arguments) ->
+                        method.getName().equals("getConnection") ? own : method.invoke(own, arguments));
     }
 
     @Test

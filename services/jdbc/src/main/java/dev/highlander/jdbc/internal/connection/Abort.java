@@ -27,11 +27,31 @@ public final class Abort {
         Connection driver = driverOf(handle);
         try {
             if (driver != handle && !handle.isClosed()) {
-                driver.abort(Runnable::run);
+                now(driver);
             }
         } finally {
             if (isStillOpen(handle)) {
-                handle.abort(Runnable::run);
+                now(handle);
+            }
+        }
+    }
+
+    /** Aborts on this thread. Before 42.7.6, pgjdbc asks for a permission that Java always denies, so its own step is called directly. */
+    public static void now(Connection connection) throws SQLException {
+        try {
+            connection.abort(Runnable::run);
+        } catch (SecurityException denied) {
+            Connection driver = KnownDriver.POSTGRES.unwrap(connection);
+            if (driver == null) {
+                throw denied;
+            }
+            try {
+                Object executor =
+                        driver.getClass().getMethod("getQueryExecutor").invoke(driver);
+                executor.getClass().getMethod("abort").invoke(executor);
+            } catch (ReflectiveOperationException e) {
+                throw new SQLException(
+                        "The Postgres driver can't abort a connection. Update it to 42.7.6 or newer.", e);
             }
         }
     }

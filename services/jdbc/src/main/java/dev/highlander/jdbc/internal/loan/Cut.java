@@ -160,9 +160,9 @@ final class Cut {
             handle.createStatement().close();
             // The connection has survived, as on H2 or MariaDB.
             // Tomcat's pool would lend it out in the middle of its transaction.
-            if (handle instanceof PooledConnection ofTomcat && !handle.getAutoCommit()) {
+            if (handle instanceof PooledConnection && !handle.getAutoCommit()) {
                 handle.rollback();
-                ofTomcat.getConnection().close();
+                KnownPool.TOMCAT.below(handle).close();
             }
         } catch (SQLException | RuntimeException expected) {
             // This failure makes HikariCP evict the aborted connection. Otherwise the next user would get it.
@@ -259,13 +259,13 @@ final class Cut {
         Connection busy = busyDriver();
         try {
             if (busy != null) {
-                busy.abort(Runnable::run);
+                Abort.now(busy);
                 if (!borrowed.isWrapped()) {
                     return;
                 }
             }
             if (isClosing) { // only the pool knows whether the driver's connection is still the child's
-                handle.abort(Runnable::run);
+                Abort.now(handle);
             } else {
                 Abort.inDriver(handle);
             }
@@ -282,7 +282,7 @@ final class Cut {
     private boolean abortsBehindWrapper() throws SQLException {
         Connection real = isStillLent() ? KnownDriver.unwrapAny(borrowed.handle()) : null;
         if (real != null) {
-            real.abort(Runnable::run);
+            Abort.now(real);
         }
         return real != null;
     }

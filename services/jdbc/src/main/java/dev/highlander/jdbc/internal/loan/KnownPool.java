@@ -74,12 +74,19 @@ public enum KnownPool {
     /** Returns the connection directly below the pool's {@code handle}. In three pools, {@code unwrap} returns another one. */
     Connection below(Connection handle) {
         Object below = switch (this) {
-            case TOMCAT -> LENIENT.value(handle, "getConnection");
+            case TOMCAT -> belowTomcat(handle);
             case DBCP -> LENIENT.value(handle, "getInnermostDelegateInternal");
             case C3P0 -> rawConnectionOf(handle);
             case HIKARI, UNPOOLED -> Abort.driverOf(handle);
         };
         return below instanceof Connection connection ? connection : handle;
+    }
+
+    /** From 11.0.30 on, the getter returns the handle itself, and {@code unwrap} returns the connection directly below. */
+    @SuppressWarnings("ReferenceEquality")
+    private static @Nullable Object belowTomcat(Connection handle) {
+        Object below = LENIENT.value(handle, "getConnection");
+        return below == handle ? Abort.driverOf(handle) : below;
     }
 
     /** c3p0 shows that connection only to a method that it calls itself, so this passes a method that returns its argument. */

@@ -92,15 +92,7 @@ public interface Connector {
         /** Closes the socket without telling the server. */
         public void abort() {
             try {
-                // Agroal 3.0 passes no abort on, and never takes an aborted handle back.
-                if (!connection.isClosed()
-                        && connection.isWrapperFor(PGConnection.class)
-                        && connection.unwrap(PGConnection.class) instanceof Connection own) {
-                    own.abort(Runnable::run);
-                }
-                if (!connection.isClosed()) {
-                    connection.abort(Runnable::run);
-                }
+                Abort.now(connection);
             } catch (SQLException | RuntimeException e) {
                 // The connection is being discarded anyway.
             }
