@@ -271,7 +271,8 @@
         <spotless.since>NONE</spotless.since>
         <mdep.analyze.skip>false</mdep.analyze.skip>
         <errorprone.main>${errorprone.all} ${errorprone.null}</errorprone.main>
-        <errorprone.test>${errorprone.all} -Xep:NullAway:OFF ${errorprone.test.warnings}</errorprone.test>
+        <!-- Tests compare objects by identity, take private types as parameters, and keep the text of files in constants. -->
+        <errorprone.test>${errorprone.all} -Xep:NullAway:OFF -Xep:ReferenceEquality:OFF -Xep:ExposedPrivateType:OFF -Xep:InlineFormatString:OFF ${errorprone.test.warnings}</errorprone.test>
         <!-- The warnings cost most of the time. .ci/full empties this property. -->
         <errorprone.test.warnings>-XepDisableAllWarnings</errorprone.test.warnings>
       </properties>

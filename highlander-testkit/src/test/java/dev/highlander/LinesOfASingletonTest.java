@@ -246,7 +246,7 @@ class LinesOfASingletonTest {
 
     /** Delays each event of the decisions thread by a second, as a cold JVM on a busy machine does. */
     private static Time withSlowDecisions(Time time, AtomicBoolean isSlow) {
-        return proxy(Time.class, (unused, method, arguments) -> {
+        return proxy(Time.class, (_, method, arguments) -> {
             Object result = method.invoke(time, arguments);
             if (!(result instanceof Agenda agenda && ((String) arguments[0]).startsWith("highlander "))) {
                 return result;

@@ -105,7 +105,7 @@ class ListedSettingsTest {
             Object byHand = builder.apply(ServiceUrl.ofValues(none, Context.PLAIN));
             Method method = Stream.of(byHand.getClass().getMethods())
                     .filter(each -> settingOf(each).equals(name))
-                    .min(Comparator.comparing(Method::getParameterCount))
+                    .min(Comparator.comparingInt(Method::getParameterCount))
                     .orElseThrow();
             method.invoke(
                     byHand,

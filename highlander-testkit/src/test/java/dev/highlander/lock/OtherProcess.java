@@ -199,6 +199,7 @@ public final class OtherProcess implements AutoCloseable {
     }
 
     /** Reads the directory on another thread, because the reading waits for work that only a turn of {@code time} runs. */
+    @SuppressWarnings("ThreadPriorityCheck")
     static List<KeyDirectory.Entry> listKeys(LocalLocks locks, ManualTime time) {
         FutureTask<List<KeyDirectory.Entry>> reading =
                 new FutureTask<>(locks.keyDirectory().orElseThrow()::read);

@@ -31,6 +31,7 @@ class ExpectedAbilitiesTest {
                 .hasSameClassAs(catchThrowable(Assumptions::abort));
     }
 
+    @SuppressWarnings("JUnitMethodInvoked")
     private void testOutput(Set<Ability> expected) throws Exception {
         LocksContract contract = new LocksContract() {
             @Override

@@ -120,7 +120,7 @@ class GuardedChildTest {
                     process,
                     new Lasting(Duration.ofMillis(100), Duration.ZERO),
                     Duration.ofSeconds(5),
-                    (what, stopping) -> alarm.complete(Optional.of(what).filter(unused -> !stopping)),
+                    (what, stopping) -> alarm.complete(Optional.of(what).filter(_ -> !stopping)),
                     news -> {});
 
             assertThat(alarm.get(2, TimeUnit.MINUTES)).contains(Guard.EXPIRED);

@@ -623,6 +623,7 @@ final class ReservationSimulation {
             return asker::written;
         }
 
+        @SuppressWarnings("DistinctVarargsChecker")
         private void send(Supplier<Runnable> request, Runnable failure) {
             boolean fails = node.isAway || (!isCalm() && random.nextInt(20) == 0);
             if (fails) {

@@ -232,7 +232,7 @@ final class Drill implements AutoCloseable {
 
     private long longestGapSince(long at) {
         List<Span> all = terms.values().stream()
-                .sorted(Comparator.comparing(Span::first))
+                .sorted(Comparator.comparingLong(Span::first))
                 .toList();
         long max = 0;
         for (int i = 1; i < all.size(); i++) {
@@ -288,8 +288,9 @@ final class Drill implements AutoCloseable {
     /** The node whose child did something last. */
     private NodeProcess running() {
         readLogs();
-        Span last =
-                terms.values().stream().max(Comparator.comparing(Span::last)).orElseThrow();
+        Span last = terms.values().stream()
+                .max(Comparator.comparingLong(Span::last))
+                .orElseThrow();
         return Objects.requireNonNull(nodes.get(last.node));
     }
 

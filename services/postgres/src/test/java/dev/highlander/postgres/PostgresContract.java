@@ -30,7 +30,7 @@ abstract class PostgresContract extends LocksContract {
     PostgresServer server() {
         return SERVERS.computeIfAbsent(
                 major,
-                unused -> PostgresServer.builder()
+                _ -> PostgresServer.builder()
                         .major(major)
                         .setting("max_connections", "200")
                         .start());

@@ -55,7 +55,7 @@ final class RosterTest {
         connected("kraków");
         PostgresLocks twin = connected("kraków");
 
-        Roster roster = PostgresMessages.visit(database.url(), database.nodes.namespace, unused -> directory.roster());
+        Roster roster = PostgresMessages.visit(database.url(), database.nodes.namespace, _ -> directory.roster());
 
         assertThat(roster.connected()).contains(List.of("kraków", "kraków"));
         assertThat(roster.nodes()).containsExactly("gone");

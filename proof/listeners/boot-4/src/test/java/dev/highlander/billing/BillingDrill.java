@@ -76,6 +76,7 @@ final class BillingDrill implements AutoCloseable {
     }
 
     /** The arguments are the contender, the database, the folder for the logs, the lease in seconds, and the least number of faults. */
+    @SuppressWarnings("CatchAndPrintStackTrace")
     public static void main(String[] args) {
         int status = 1;
         try {

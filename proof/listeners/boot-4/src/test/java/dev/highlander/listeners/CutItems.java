@@ -39,7 +39,7 @@ final class CutItems {
         assertThat(cleanedUp).succeedsWithin(Duration.ofSeconds(30));
         soon().until(hold::isReleased);
         List<Integer> handled = instance.handler.handled;
-        assertThat(handled.remove(cleanedUp.join())).isTrue();
+        assertThat(handled.remove((Object) cleanedUp.join())).isTrue();
         instance.grant();
         soon().until(() -> handled.containsAll(ListenerContract.numbers(0, ListenerContract.BACKLOG)));
         assertThat(handled).containsOnlyOnce(finished.join());

@@ -293,7 +293,7 @@ abstract class ListenerContract {
             FakeLocks.FakeHold hold = instance.grant();
             Handler.pass(instance.handler.isHolding);
             if (acknowledgesAfterCommit()) {
-                instance.handler.handled.remove((Integer) 3);
+                instance.handler.handled.remove(Integer.valueOf(3));
             }
 
             database.assertIsOutlived(instance, hold);

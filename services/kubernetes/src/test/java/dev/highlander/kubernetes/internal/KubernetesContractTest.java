@@ -39,7 +39,7 @@ class KubernetesContractTest extends LocksContract {
         KubernetesService service =
                 (KubernetesService) LockServices.of(Context.PLAIN).find(LockSettings.of(url));
         return new StoreService(namespace) {
-            /** The contract sends many requests only once, so none may time out while a busy machine stalls the server. */
+            // The contract sends many requests only once, so none may time out while a busy machine stalls the server.
             @Override
             protected Store store(Duration limit) {
                 return service.store(Scene.TIMEOUT);

@@ -92,7 +92,7 @@ final class SimLedger {
 
     void run(long transaction, LockId lock, long token, Lease lease, Lineage present) {
         write(transaction, ledger -> {
-            TreeMap<Long, LedgerRow> terms = ledger.rows.computeIfAbsent(lock, unused -> new TreeMap<>());
+            TreeMap<Long, LedgerRow> terms = ledger.rows.computeIfAbsent(lock, _ -> new TreeMap<>());
             if (!terms.isEmpty() && terms.lastEntry().getValue().end() == LedgerTerm.Outcome.HELD) {
                 terms.put(terms.lastKey(), ended(terms.lastEntry().getValue(), LedgerTerm.Outcome.LOST));
             }
