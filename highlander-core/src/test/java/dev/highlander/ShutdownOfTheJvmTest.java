@@ -11,6 +11,7 @@ import dev.highlander.supervisor.ChildSpec;
 import dev.highlander.supervisor.Shutdown;
 import dev.highlander.supervisor.Supervisor;
 import dev.highlander.supervisor.SupervisorSpec;
+import dev.highlander.testlog.BusyCommonPool;
 import dev.highlander.time.Time;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
@@ -20,7 +21,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
 import java.util.logging.Level;
@@ -199,19 +199,12 @@ class ShutdownOfTheJvmTest {
         }
     }
 
-    /** On two cores, a single {@code supplyAsync} of the application does the same. */
-    private static void occupyCommonPool() {
-        for (int i = 0; i < ForkJoinPool.getCommonPoolParallelism(); i++) {
-            ForkJoinPool.commonPool().execute(new Semaphore(0)::acquireUninterruptibly);
-        }
-    }
-
     /** Its child waits in {@link System#exit} for the shutdown hook, so the hook must not wait for the child. */
     static final class ExitingChild {
         private ExitingChild() {}
 
         public static void main(String[] args) throws Exception {
-            occupyCommonPool();
+            var _ = new BusyCommonPool();
             CountDownLatch ready = new CountDownLatch(1);
             ChildSpec task = ChildSpec.task("relay", () -> {
                 ready.await();
@@ -248,7 +241,7 @@ class ShutdownOfTheJvmTest {
         private ExitingStop() {}
 
         public static void main(String[] args) throws Exception {
-            occupyCommonPool();
+            var _ = new BusyCommonPool();
             ScriptedLocks locks = new ScriptedLocks(Time.system());
             Singleton singleton = Highlander.with(locks)
                     .start(ChildSpec.service("relay", () -> () -> System.exit(7))

@@ -164,7 +164,8 @@ public final class PostgresSession implements Runnable {
             if (isAwaited) {
                 how.accept(answer);
             } else {
-                answer.defaultExecutor().execute(() -> how.accept(answer));
+                Daemons.thread("highlander-postgres-answer", () -> how.accept(answer))
+                        .start();
             }
         }
     }
@@ -275,10 +276,7 @@ public final class PostgresSession implements Runnable {
         T on(Connection connection) throws SQLException, RefusedException;
     }
 
-    /**
-     * Runs {@code query} on this session's connection, when the protocol has no request. The answer needs no thread of the common pool,
-     * which the application may have blocked.
-     */
+    /** Runs {@code query} on this session's connection, when the protocol has no request. The answer needs no other thread. */
     public <T> Future<T> read(QuickQuery<T> query) {
         return ask(awaited((_, on) -> query.on(on)));
     }
