@@ -12,6 +12,7 @@ import dev.highlander.internal.shared.ReservationShelf;
 import dev.highlander.internal.shared.SessionQuestion;
 import dev.highlander.internal.shared.SessionQuestion.Answer;
 import dev.highlander.jdbc.JdbcLocks;
+import dev.highlander.jdbc.internal.connection.Abort;
 import dev.highlander.jdbc.internal.connection.BackendPid;
 import dev.highlander.jdbc.internal.connection.SessionAsker;
 import dev.highlander.lock.Locks;
@@ -210,7 +211,7 @@ final class SessionQuestionTest {
                 assertThat(ask(locks, new SessionQuestion.End(pid, Moment.now(), borrow, Moment.now(), false)))
                         .isEqualTo(Answer.UNKNOWN);
                 awaitAnswer(locks, new SessionQuestion.State(pid, Moment.now()), Answer.WORKS);
-                work.abort(Runnable::run);
+                Abort.now(work);
             }
         }
     }
