@@ -92,7 +92,7 @@ public interface Connector {
         /** Closes the socket without telling the server. */
         public void abort() {
             try {
-                Abort.now(connection);
+                Query.abort(connection);
             } catch (SQLException | RuntimeException e) {
                 // The connection is being discarded anyway.
             }

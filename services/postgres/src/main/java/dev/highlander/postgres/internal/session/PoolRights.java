@@ -177,7 +177,7 @@ public final class PoolRights {
                 Query.run(on, "reset role");
             }
         } catch (SQLException e) {
-            Abort.now(on);
+            Query.abort(on);
             throw Problems.isOfConnection(e) ? e : new SQLException(e.getMessage(), "08000", e);
         }
     }

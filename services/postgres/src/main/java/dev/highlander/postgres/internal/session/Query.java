@@ -15,6 +15,7 @@ import java.util.StringJoiner;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
+import org.postgresql.core.BaseConnection;
 import org.postgresql.core.TransactionState;
 import org.postgresql.jdbc.PgConnection;
 import org.postgresql.jdbc.PreferQueryMode;
@@ -70,6 +71,21 @@ public final class Query {
     /** Whether the server's latest reply says that a transaction is open or has failed. */
     static boolean isInTransaction(Connection connection) throws SQLException {
         return driverOf(connection).getTransactionState() != TransactionState.IDLE;
+    }
+
+    /**
+     * Aborts the driver first, because Agroal 3.0 passes no abort on, and never takes an aborted handle back. It calls the driver's
+     * executor, because before 42.7.6 the driver's {@code abort} asks for a permission that Java always denies.
+     */
+    static void abort(Connection connection) throws SQLException {
+        if (!connection.isClosed()
+                && connection.isWrapperFor(PGConnection.class)
+                && connection.unwrap(PGConnection.class) instanceof BaseConnection own) {
+            own.getQueryExecutor().abort();
+        }
+        if (!connection.isClosed()) {
+            connection.abort(Runnable::run);
+        }
     }
 
     /** Some wrappers unwrap only to an interface. */
