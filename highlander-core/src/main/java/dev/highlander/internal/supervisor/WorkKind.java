@@ -62,7 +62,7 @@ public enum WorkKind {
         return withOutageGrace(hasOwnGrace(spec) ? spec : spec.shutdown(grace));
     }
 
-    public ChildSpec withOutageGrace(ChildSpec spec) {
+    private ChildSpec withOutageGrace(ChildSpec spec) {
         return spec.outageGrace(spec.outageGrace().orElse(outageGrace));
     }
 

@@ -15,7 +15,6 @@ import java.util.StringJoiner;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
-import org.postgresql.core.BaseConnection;
 import org.postgresql.core.TransactionState;
 import org.postgresql.jdbc.PgConnection;
 import org.postgresql.jdbc.PreferQueryMode;
@@ -78,10 +77,8 @@ public final class Query {
      * executor, because before 42.7.6 the driver's {@code abort} asks for a permission that Java always denies.
      */
     static void abort(Connection connection) throws SQLException {
-        if (!connection.isClosed()
-                && connection.isWrapperFor(PGConnection.class)
-                && connection.unwrap(PGConnection.class) instanceof BaseConnection own) {
-            own.getQueryExecutor().abort();
+        if (!connection.isClosed() && connection.isWrapperFor(PGConnection.class)) {
+            driverOf(connection).getQueryExecutor().abort();
         }
         if (!connection.isClosed()) {
             connection.abort(Runnable::run);
