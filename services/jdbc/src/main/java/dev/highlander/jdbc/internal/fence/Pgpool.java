@@ -1,16 +1,14 @@
 package dev.highlander.jdbc.internal.fence;
 
 import dev.highlander.internal.shared.PgQueryMode;
-import dev.highlander.jdbc.internal.connection.PublicUrl;
+import dev.highlander.jdbc.internal.connection.PgpoolAnswers;
 import dev.highlander.jdbc.internal.connection.SessionAsker;
 import dev.highlander.jdbc.internal.fence.SessionMarks.RowReader;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -20,25 +18,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class Pgpool {
     private static final Set<String> REPLICA_ROLES = Set.of("standby", "replica", "slave");
 
-    /** By the URL, because Postgres itself logs each question as an error. */
-    private static final Map<String, Boolean> ANSWERS = new ConcurrentHashMap<>();
-
     private Pgpool() {}
 
     /** Also true if the driver can't ask, because no session may be ended then either. */
     static boolean isInFrontOf(Connection driver, SessionMarks session) throws SQLException {
-        if (!PgQueryMode.canSendSimply(driver)) {
-            return true;
-        }
-        String url = PublicUrl.of(String.valueOf(driver.getMetaData().getURL()));
-        Boolean answer = ANSWERS.get(url);
-        if (answer == null) {
+        return PgpoolAnswers.isInFrontOf(driver, () -> {
             AtomicBoolean isPgpool = new AtomicBoolean();
             session.aside(driver, () -> isPgpool.set(new SessionAsker(driver).isBehindPgpool()));
-            answer = isPgpool.get();
-            ANSWERS.put(url, answer);
-        }
-        return answer;
+            return isPgpool.get();
+        });
     }
 
     /** Whether this Pgpool has the primary's session {@code pid}. It could mistake that for a replica's session with the same number. */

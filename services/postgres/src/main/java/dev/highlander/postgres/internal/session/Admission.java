@@ -1,6 +1,10 @@
 package dev.highlander.postgres.internal.session;
 
 import dev.highlander.internal.shared.PostgresPrimary;
+import dev.highlander.jdbc.internal.connection.DriverSocket;
+import dev.highlander.jdbc.internal.connection.KnownDriver;
+import dev.highlander.jdbc.internal.connection.PgpoolAnswers;
+import dev.highlander.jdbc.internal.connection.SessionAsker;
 import dev.highlander.lock.Lease;
 import dev.highlander.postgres.internal.protocol.Intervals;
 import dev.highlander.postgres.internal.protocol.ProtocolProblems;
@@ -43,6 +47,7 @@ public final class Admission {
 
     private boolean isDirect;
     private int backend;
+    private int clientPort;
     private boolean showsLog;
     private @Nullable Places places;
     private @Nullable String serverStart;
@@ -101,9 +106,32 @@ public final class Admission {
         }
         // Nothing above may change the session, because a pooler might give it to other clients.
         prepare();
+        boolean mayPrepareStatements = !isBehindPgpool();
         Admitted admitted = join(showsLog ? Timeline.OF_LOG : Timeline.of(connection), otherLease);
-        driver.setPrepareThreshold(threshold);
+        if (mayPrepareStatements) {
+            driver.setPrepareThreshold(threshold);
+        }
         return admitted;
+    }
+
+    /**
+     * Pgpool-II stalls if a notification crosses a request for a prepared statement. It then waits for the answer to the Bind, which the
+     * server withholds until the Sync. A request that begins with a Parse is safe, because Pgpool adds a Flush to that.
+     *
+     * <p>Pgpool may pass on the backend's number, so only the port proves that nothing stands in between.
+     */
+    private boolean isBehindPgpool() throws SQLException {
+        Connection driver = Query.driverOf(connection);
+        DriverSocket socket = DriverSocket.of(KnownDriver.POSTGRES, driver);
+        if (socket != null && socket.localPort() == clientPort) {
+            return false;
+        }
+        try {
+            return PgpoolAnswers.isInFrontOf(driver, new SessionAsker(driver)::isBehindPgpool);
+        } catch (SQLException e) {
+            Problems.rethrowIfOfConnection(e);
+            return false; // another proxy has refused the question in its own way
+        }
     }
 
     private void greet(int loggedInTo) throws SQLException, RefusedException {
@@ -134,6 +162,7 @@ public final class Admission {
                 "select system_identifier || ' ' || d.oid from pg_control_system(), pg_database d where datname = current_database()",
                 List.of(),
                 rows -> storeIdentity = rows.next() ? rows.getString(1) : "");
+        batch.attempt("select inet_client_port()", List.of(), rows -> clientPort = rows.next() ? rows.getInt(1) : 0);
         mark.checkRights(batch);
         neighbours.findTables(batch);
         batch.send();
@@ -213,7 +242,9 @@ public final class Admission {
                 Math.min(Integer.MAX_VALUE, planned.plus(Lease.DEFAULT.length()).toMillis()));
     }
 
+    /** Makes a visitor listen. It prepares no more statements, in case it {@linkplain #isBehindPgpool is behind Pgpool-II}. */
     public static void listen(Connection connection, String channel) throws SQLException {
+        connection.unwrap(PGConnection.class).setPrepareThreshold(0);
         Query.run(connection, String.join(";\n", listening(channel)));
     }
 

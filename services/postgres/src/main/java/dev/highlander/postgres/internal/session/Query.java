@@ -86,7 +86,7 @@ public final class Query {
     }
 
     /** Some wrappers unwrap only to an interface. */
-    private static PgConnection driverOf(Connection connection) throws SQLException {
+    static PgConnection driverOf(Connection connection) throws SQLException {
         return connection.unwrap(PGConnection.class) instanceof PgConnection own
                 ? own
                 : connection.unwrap(PgConnection.class);
