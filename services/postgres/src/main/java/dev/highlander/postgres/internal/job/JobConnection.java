@@ -262,7 +262,7 @@ public final class JobConnection implements AutoCloseable {
 
     private void prepare(Connection connection) throws Exception {
         connection.setNetworkTimeout(Runnable::run, (int) (limits.replyLimit() / 1_000_000));
-        Admission.admitVisitor(connection, connector);
+        Admission.admitWriter(connection, connector);
         // The server keeps a session that waits for a standby. Each further write would leave another one behind.
         if (backend != 0 && Query.one(connection, STILL_COMMITS, backend) != null) {
             throw new RefusedException(new Problem(

@@ -106,7 +106,7 @@ public final class Admission {
         }
         // Nothing above may change the session, because a pooler might give it to other clients.
         prepare();
-        boolean mayPrepareStatements = !isBehindPgpool();
+        boolean mayPrepareStatements = threshold > 0 && !isBehindPgpool();
         Admitted admitted = join(showsLog ? Timeline.OF_LOG : Timeline.of(connection), otherLease);
         if (mayPrepareStatements) {
             driver.setPrepareThreshold(threshold);
@@ -201,21 +201,19 @@ public final class Admission {
      * Prepares a new connection that holds no locks. The server's own functions come first in the search path, and the server
      * ends the session if its client is cut off.
      *
-     * <p>Behind a pooler, other clients may get the session. So no statement is prepared there, and the search path is changed only
-     * if it names {@code pg_catalog}, which otherwise comes first anyway.
+     * <p>No statement is prepared, because the connection may later listen {@linkplain #isBehindPgpool behind Pgpool-II}. Behind a
+     * pooler, other clients may get the session. So the search path is changed there only if it names {@code pg_catalog}, which otherwise
+     * comes first anyway.
      *
      * @return whether the connection is direct
      * @throws RefusedException if the search path or the role must be changed, but the pooler shares the session
      */
     public static boolean admitVisitor(Connection connection, Connector connector) throws Exception {
         Query.keepTogether(connection);
-        PGConnection driver = connection.unwrap(PGConnection.class);
-        int threshold = driver.getPrepareThreshold();
-        driver.setPrepareThreshold(0);
+        connection.unwrap(PGConnection.class).setPrepareThreshold(0);
         // This comes first, because a cut during an earlier statement would leave the session open.
         boolean isDirect = limitSilence(connection, Duration.ZERO);
         if (isDirect) {
-            driver.setPrepareThreshold(threshold);
             Query.run(connection, Sql.CATALOG_FIRST);
         } else if (Query.one(connection, Sql.PATH_NAMES_CATALOG) != null) {
             PoolerCheck.passAsVisitor(connection, connector);
@@ -224,6 +222,16 @@ public final class Admission {
             PoolerCheck.passAsVisitor(connection, connector);
         }
         return isDirect;
+    }
+
+    /** Like {@link #admitVisitor}, for a connection that never listens. It prepares its statements unless it is behind a pooler. */
+    public static void admitWriter(Connection connection, Connector connector) throws Exception {
+        Query.keepTogether(connection);
+        PGConnection driver = connection.unwrap(PGConnection.class);
+        int threshold = driver.getPrepareThreshold();
+        if (admitVisitor(connection, connector)) {
+            driver.setPrepareThreshold(threshold);
+        }
     }
 
     /**
@@ -242,9 +250,7 @@ public final class Admission {
                 Math.min(Integer.MAX_VALUE, planned.plus(Lease.DEFAULT.length()).toMillis()));
     }
 
-    /** Makes a visitor listen. It prepares no more statements, in case it {@linkplain #isBehindPgpool is behind Pgpool-II}. */
     public static void listen(Connection connection, String channel) throws SQLException {
-        connection.unwrap(PGConnection.class).setPrepareThreshold(0);
         Query.run(connection, String.join(";\n", listening(channel)));
     }
 
