@@ -95,7 +95,9 @@ public final class UrlConnector implements Connector {
         // The driver takes whole seconds. The session sets the exact limit as soon as it can.
         DriverSettings.limit(properties, Duration.ofSeconds(Math.max(1, (timeoutMillis + 999) / 1000)), url.hosts());
         PGProperty.APPLICATION_NAME.set(properties, DatabaseEncoding.ofSession(node));
-        PGProperty.PREPARE_THRESHOLD.set(properties, 1);
+        if (!"0".equals(PGProperty.PREPARE_THRESHOLD.getOrNull(properties))) {
+            PGProperty.PREPARE_THRESHOLD.set(properties, 1);
+        }
         setUnlessGiven(properties, PGProperty.TCP_KEEP_ALIVE, "true");
         if (url.hosts() > 1) {
             setUnlessGiven(properties, PGProperty.TARGET_SERVER_TYPE, "primary");
