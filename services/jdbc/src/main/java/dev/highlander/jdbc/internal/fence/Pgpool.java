@@ -1,7 +1,7 @@
 package dev.highlander.jdbc.internal.fence;
 
 import dev.highlander.internal.shared.PgQueryMode;
-import dev.highlander.jdbc.internal.connection.PgpoolAnswers;
+import dev.highlander.internal.shared.PgpoolAnswers;
 import dev.highlander.jdbc.internal.connection.SessionAsker;
 import dev.highlander.jdbc.internal.fence.SessionMarks.RowReader;
 import java.sql.Connection;
@@ -22,11 +22,12 @@ final class Pgpool {
 
     /** Also true if the driver can't ask, because no session may be ended then either. */
     static boolean isInFrontOf(Connection driver, SessionMarks session) throws SQLException {
-        return PgpoolAnswers.isInFrontOf(driver, () -> {
-            AtomicBoolean isPgpool = new AtomicBoolean();
-            session.aside(driver, () -> isPgpool.set(new SessionAsker(driver).isBehindPgpool()));
-            return isPgpool.get();
-        });
+        return PgpoolAnswers.isInFrontOf(
+                driver, String.valueOf(driver.getMetaData().getURL()), () -> {
+                    AtomicBoolean isPgpool = new AtomicBoolean();
+                    session.aside(driver, () -> isPgpool.set(new SessionAsker(driver).isBehindPgpool()));
+                    return isPgpool.get();
+                });
     }
 
     /** Whether this Pgpool has the primary's session {@code pid}. It could mistake that for a replica's session with the same number. */

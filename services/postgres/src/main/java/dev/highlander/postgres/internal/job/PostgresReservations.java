@@ -13,25 +13,21 @@ import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.lock.Namespace;
 import dev.highlander.postgres.internal.protocol.LockId;
 import dev.highlander.postgres.internal.session.PostgresSession;
-import dev.highlander.postgres.internal.session.Problems;
 import dev.highlander.postgres.internal.session.Query;
 import dev.highlander.postgres.internal.session.ReservationMark;
 import dev.highlander.postgres.internal.session.ReservationTables;
+import dev.highlander.postgres.internal.session.SessionConnection.Asker;
 import dev.highlander.postgres.internal.session.SessionSettings;
 import dev.highlander.spi.NoteBoard;
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.postgresql.PGConnection;
 
 /**
  * The reservations of a node. They use the connection of its locks, so a node with singletons alone needs no other. Only a node that
@@ -191,39 +187,6 @@ public final class PostgresReservations implements ReservationShelf {
     @Override
     public SessionQuestion.Answer askAboutSession(SessionQuestion question) {
         return session.await((mark, on) -> session.servers.answer(question, new Asker(on)::ask));
-    }
-
-    private record Asker(Connection connection) implements SessionQuestion.Asker<SQLException> {
-        SessionQuestion.Answer ask(SessionQuestion question) throws SQLException {
-            try {
-                return question.askPostgres(this);
-            } catch (SQLException e) {
-                if (Problems.isOfConnection(e)) {
-                    throw e;
-                }
-                return SessionQuestion.Answer.FORBIDDEN;
-            }
-        }
-
-        @Override
-        public int pid() throws SQLException {
-            return connection.unwrap(PGConnection.class).getBackendPID();
-        }
-
-        @Override
-        public boolean sendsSimpleQueries() throws SQLException {
-            return Query.canSendSimply(connection);
-        }
-
-        @Override
-        public boolean hasState(Exception failure, String state) {
-            return failure instanceof SQLException sql && state.equals(sql.getSQLState());
-        }
-
-        @Override
-        public String valueOf(String query) throws SQLException {
-            return Objects.requireNonNull(Query.terminating(connection, query));
-        }
     }
 
     @Override

@@ -1,10 +1,7 @@
 package dev.highlander.postgres.internal.session;
 
+import dev.highlander.internal.shared.PgpoolAnswers;
 import dev.highlander.internal.shared.PostgresPrimary;
-import dev.highlander.jdbc.internal.connection.DriverSocket;
-import dev.highlander.jdbc.internal.connection.KnownDriver;
-import dev.highlander.jdbc.internal.connection.PgpoolAnswers;
-import dev.highlander.jdbc.internal.connection.SessionAsker;
 import dev.highlander.lock.Lease;
 import dev.highlander.postgres.internal.protocol.Intervals;
 import dev.highlander.postgres.internal.protocol.ProtocolProblems;
@@ -39,6 +36,7 @@ public final class Admission {
     private static final Pattern POSTGRES = Pattern.compile("PostgreSQL (?!\\S*-YB-|.*Redshift)");
 
     private final Connection connection;
+    private final Connector.Waker waker;
     private final SessionSettings settings;
     private final ReservationMark mark;
     private final JdbcNeighbours neighbours;
@@ -55,13 +53,14 @@ public final class Admission {
 
     /** {@code failing} belongs to {@link Batch}, and is the same for all sessions of a node. */
     Admission(
-            Connection connection,
+            Connector.Link link,
             SessionSettings settings,
             ReservationMark mark,
             JdbcNeighbours neighbours,
             Migrations migrations,
             Set<String> failing) {
-        this.connection = connection;
+        this.connection = link.connection();
+        this.waker = link.waker();
         this.settings = settings;
         this.mark = mark;
         this.neighbours = neighbours;
@@ -121,13 +120,13 @@ public final class Admission {
      * <p>Pgpool may pass on the backend's number, so only the port proves that nothing stands in between.
      */
     private boolean isBehindPgpool() throws SQLException {
-        Connection driver = Query.driverOf(connection);
-        DriverSocket socket = DriverSocket.of(KnownDriver.POSTGRES, driver);
-        if (socket != null && socket.localPort() == clientPort) {
+        if (waker instanceof WakeableSocket socket && socket.getLocalPort() == clientPort) {
             return false;
         }
+        Connection driver = Query.driverOf(connection);
+        String url = String.valueOf(driver.getMetaData().getURL());
         try {
-            return PgpoolAnswers.isInFrontOf(driver, new SessionAsker(driver)::isBehindPgpool);
+            return PgpoolAnswers.isInFrontOf(driver, url, new SessionConnection.Asker(driver)::isBehindPgpool);
         } catch (SQLException e) {
             Problems.rethrowIfOfConnection(e);
             return false; // another proxy has refused the question in its own way

@@ -546,8 +546,7 @@ public final class PostgresSession implements Runnable {
     private SessionConnection admit(Connector.Link link, PoolerCheck poolerCheck) throws Exception {
         try {
             link.connection().setNetworkTimeout(Runnable::run, (int) (lease.replyLimit() / 1_000_000));
-            Admission.Admitted admitted = new Admission(
-                            link.connection(), settings, mark, neighbours, migrations, failingStatements)
+            Admission.Admitted admitted = new Admission(link, settings, mark, neighbours, migrations, failingStatements)
                     .admit(poolerCheck, runner::sawOtherLease);
             distrustsPooler = false;
             SessionConnection made =

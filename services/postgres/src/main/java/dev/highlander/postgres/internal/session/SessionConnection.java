@@ -1,5 +1,6 @@
 package dev.highlander.postgres.internal.session;
 
+import dev.highlander.internal.shared.SessionQuestion;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Holder;
 import dev.highlander.postgres.internal.protocol.LockId;
@@ -20,6 +21,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -46,6 +48,40 @@ public final class SessionConnection {
      * @param payload the text
      */
     public record Notification(int sender, String payload) {}
+
+    /** Sends questions about sessions over {@code connection}. */
+    public record Asker(Connection connection) implements SessionQuestion.Asker<SQLException> {
+        public SessionQuestion.Answer ask(SessionQuestion question) throws SQLException {
+            try {
+                return question.askPostgres(this);
+            } catch (SQLException e) {
+                if (Problems.isOfConnection(e)) {
+                    throw e;
+                }
+                return SessionQuestion.Answer.FORBIDDEN;
+            }
+        }
+
+        @Override
+        public int pid() throws SQLException {
+            return connection.unwrap(PGConnection.class).getBackendPID();
+        }
+
+        @Override
+        public boolean sendsSimpleQueries() throws SQLException {
+            return Query.canSendSimply(connection);
+        }
+
+        @Override
+        public boolean hasState(Exception failure, String state) {
+            return failure instanceof SQLException sql && state.equals(sql.getSQLState());
+        }
+
+        @Override
+        public String valueOf(String query) throws SQLException {
+            return Objects.requireNonNull(Query.terminating(connection, query));
+        }
+    }
 
     private final Connector.Link link;
     private final Connection connection;
