@@ -51,6 +51,10 @@ class KeyIsolationTest {
 
     private void stickUntilLetGo() {
         stuck.countDown();
+        awaitLetGo();
+    }
+
+    private void awaitLetGo() {
         boolean interrupted = false;
         while (true) {
             try {
@@ -72,11 +76,7 @@ class KeyIsolationTest {
         void read() {
             begin();
             reading.countDown();
-            try {
-                letGo.await();
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
+            awaitLetGo(); // if the thread ended at its interrupt, the JDK might not find the channel to close
         }
 
         @Override
