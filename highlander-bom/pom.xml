@@ -5,7 +5,7 @@
   <!-- No parent: whoever imports this would also import the versions that the parent manages for our own build. -->
   <groupId>dev.highlander</groupId>
   <artifactId>highlander-bom</artifactId>
-  <version>0.15.0-SNAPSHOT</version>
+  <version>0.16.0-SNAPSHOT</version>
   <packaging>pom</packaging>
 
   <name>Highlander BOM</name>
@@ -37,92 +37,92 @@
       <dependency>
         <groupId>dev.highlander</groupId>
         <artifactId>highlander-core</artifactId>
-        <version>0.15.0-SNAPSHOT</version>
+        <version>0.16.0-SNAPSHOT</version>
       </dependency>
       <dependency>
         <groupId>dev.highlander</groupId>
         <artifactId>highlander-testkit</artifactId>
-        <version>0.15.0-SNAPSHOT</version>
+        <version>0.16.0-SNAPSHOT</version>
       </dependency>
       <dependency>
         <groupId>dev.highlander</groupId>
         <artifactId>highlander-postgres</artifactId>
-        <version>0.15.0-SNAPSHOT</version>
+        <version>0.16.0-SNAPSHOT</version>
       </dependency>
       <dependency>
         <groupId>dev.highlander</groupId>
         <artifactId>highlander-jdbc</artifactId>
-        <version>0.15.0-SNAPSHOT</version>
+        <version>0.16.0-SNAPSHOT</version>
       </dependency>
       <dependency>
         <groupId>dev.highlander</groupId>
         <artifactId>highlander-micrometer</artifactId>
-        <version>0.15.0-SNAPSHOT</version>
+        <version>0.16.0-SNAPSHOT</version>
       </dependency>
       <dependency>
         <groupId>dev.highlander</groupId>
         <artifactId>highlander-page</artifactId>
-        <version>0.15.0-SNAPSHOT</version>
+        <version>0.16.0-SNAPSHOT</version>
       </dependency>
       <dependency>
         <groupId>dev.highlander</groupId>
         <artifactId>highlander-cluster</artifactId>
-        <version>0.15.0-SNAPSHOT</version>
+        <version>0.16.0-SNAPSHOT</version>
       </dependency>
       <dependency>
         <groupId>dev.highlander</groupId>
         <artifactId>highlander-store</artifactId>
-        <version>0.15.0-SNAPSHOT</version>
+        <version>0.16.0-SNAPSHOT</version>
       </dependency>
       <dependency>
         <groupId>dev.highlander</groupId>
         <artifactId>highlander-store-testkit</artifactId>
-        <version>0.15.0-SNAPSHOT</version>
+        <version>0.16.0-SNAPSHOT</version>
       </dependency>
       <dependency>
         <groupId>dev.highlander</groupId>
         <artifactId>highlander-kubernetes</artifactId>
-        <version>0.15.0-SNAPSHOT</version>
+        <version>0.16.0-SNAPSHOT</version>
       </dependency>
       <dependency>
         <groupId>dev.highlander</groupId>
         <artifactId>highlander-redis</artifactId>
-        <version>0.15.0-SNAPSHOT</version>
+        <version>0.16.0-SNAPSHOT</version>
       </dependency>
       <dependency>
         <groupId>dev.highlander</groupId>
         <artifactId>highlander-mongodb</artifactId>
-        <version>0.15.0-SNAPSHOT</version>
+        <version>0.16.0-SNAPSHOT</version>
       </dependency>
       <dependency>
         <groupId>dev.highlander</groupId>
         <artifactId>highlander-spring-boot</artifactId>
-        <version>0.15.0-SNAPSHOT</version>
+        <version>0.16.0-SNAPSHOT</version>
       </dependency>
       <dependency>
         <groupId>dev.highlander</groupId>
         <artifactId>highlander-spring-boot-4</artifactId>
-        <version>0.15.0-SNAPSHOT</version>
+        <version>0.16.0-SNAPSHOT</version>
       </dependency>
       <dependency>
         <groupId>dev.highlander</groupId>
         <artifactId>highlander-spring-boot-3</artifactId>
-        <version>0.15.0-SNAPSHOT</version>
+        <version>0.16.0-SNAPSHOT</version>
       </dependency>
       <dependency>
         <groupId>dev.highlander</groupId>
         <artifactId>highlander-spring-boot-starter</artifactId>
-        <version>0.15.0-SNAPSHOT</version>
+        <version>0.16.0-SNAPSHOT</version>
       </dependency>
       <dependency>
         <groupId>dev.highlander</groupId>
         <artifactId>highlander-spring-boot-test</artifactId>
-        <version>0.15.0-SNAPSHOT</version>
+        <version>0.16.0-SNAPSHOT</version>
       </dependency>
       <dependency>
         <groupId>dev.highlander</groupId>
         <artifactId>highlander-cli</artifactId>
-        <version>0.15.0-SNAPSHOT</version>
+        <version>0.16.0-SNAPSHOT</version>
       </dependency>
     </dependencies>
   </dependencyManagement>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>dev.highlander</groupId>
     <artifactId>highlander-proof</artifactId>
-    <version>0.15.0-SNAPSHOT</version>
+    <version>0.16.0-SNAPSHOT</version>
   </parent>
 
   <artifactId>highlander-manual</artifactId>

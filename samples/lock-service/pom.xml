@@ -9,7 +9,7 @@
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <highlander.version>0.15.0-SNAPSHOT</highlander.version>
+    <highlander.version>0.16.0-SNAPSHOT</highlander.version>
   </properties>
 
   <dependencies>

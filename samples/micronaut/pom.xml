@@ -21,7 +21,7 @@
     <micronaut.version>4.10.12</micronaut.version>
     <micronaut.runtime>netty</micronaut.runtime>
     <exec.mainClass>com.example.Application</exec.mainClass>
-    <highlander.version>0.15.0-SNAPSHOT</highlander.version>
+    <highlander.version>0.16.0-SNAPSHOT</highlander.version>
   </properties>
 
   <dependencies>

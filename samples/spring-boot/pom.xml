@@ -16,7 +16,7 @@
 
   <properties>
     <java.version>25</java.version>
-    <highlander.version>0.15.0-SNAPSHOT</highlander.version>
+    <highlander.version>0.16.0-SNAPSHOT</highlander.version>
   </properties>
 
   <dependencies>
