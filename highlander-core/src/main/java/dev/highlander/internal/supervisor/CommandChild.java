@@ -5,25 +5,22 @@ import dev.highlander.supervisor.CommandFailedException;
 import dev.highlander.supervisor.Exit;
 import dev.highlander.supervisor.StopReason;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** A command that runs. */
 public final class CommandChild implements Child {
-    private static final long POLL_NANOS = 5_000_000L;
+    private static final Duration POLL = Duration.ofMillis(5);
 
     private final String name;
     private final Process process;
-    private final ThreadFactory threads;
     private final CompletableFuture<Exit> ended = new CompletableFuture<>();
     /** Held during a search for descendants, so that the command does not count as ended meanwhile. */
     private final Object search = new Object();
@@ -32,46 +29,45 @@ public final class CommandChild implements Child {
 
     private volatile boolean asked;
 
-    /** {@code threads} makes the thread that waits for descendants. */
+    /** {@code threads} makes the thread that waits for the end. If that thread can't start, this kills the command and throws. */
     public CommandChild(String name, Process process, ThreadFactory threads) {
         this.name = name;
         this.process = process;
-        this.threads = threads;
         this.family = List.of(process.toHandle());
-        var _ = process.onExit().thenAccept(gone -> awaitDescendants());
-    }
-
-    private void awaitDescendants() {
-        if (allGone(new HashMap<>())) {
-            ended.complete(outcome(process.exitValue()));
-            return;
-        }
         try {
-            threads.newThread(this::pollDescendants).start();
-        } catch (Throwable t) { // no new thread is available, so wait on this one
-            pollDescendants();
+            threads.newThread(this::awaitEnd).start();
+        } catch (Throwable t) {
+            signal(ProcessHandle::destroyForcibly);
+            awaitEnd();
+            throw t;
         }
     }
 
-    /** Polls, because {@code onExit()} is slow to notice the end of a grandchild. */
-    private void pollDescendants() {
-        Map<ProcessHandle, CompletableFuture<ProcessHandle>> exits = new HashMap<>();
-        while (!allGone(exits)) {
-            LockSupport.parkNanos(POLL_NANOS);
+    /** Does not use {@code onExit()}, because that answers on the common pool, which the application may occupy. */
+    private void awaitEnd() {
+        boolean interrupted = false;
+        while (process.isAlive() || !allGone()) {
+            try {
+                if (process.isAlive()) {
+                    process.waitFor();
+                } else {
+                    Thread.sleep(POLL);
+                }
+            } catch (InterruptedException _) {
+                interrupted = true;
+            }
         }
         ended.complete(outcome(process.exitValue()));
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
     }
 
-    /**
-     * Whether all descendants have ended. Their list can grow, because a kill looks for descendants again. In a container,
-     * the first process inherits orphans, and {@code isAlive()} stays true for them. Only {@code onExit()} shows that
-     * they have ended.
-     */
-    private boolean allGone(Map<ProcessHandle, CompletableFuture<ProcessHandle>> exits) {
+    /** Whether all descendants have ended. Their list can grow, because a kill looks for descendants again. */
+    private boolean allGone() {
         synchronized (search) {
             for (ProcessHandle known : family) {
-                if (known.isAlive()
-                        && !exits.computeIfAbsent(known, ProcessHandle::onExit).isDone()) {
+                if (known.isAlive() && !ProcessList.isZombie(known)) {
                     return false;
                 }
             }

@@ -1,6 +1,7 @@
 package dev.highlander.internal.supervisor;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -37,6 +38,21 @@ final class ProcessList {
             }
         }
         return found;
+    }
+
+    /**
+     * Whether a process has ended, but nobody has reaped it. {@link ProcessHandle#isAlive} stays true for it, and for ever if it is an orphan
+     * and this JVM is the first process of a container. False on other systems than Linux.
+     */
+    static boolean isZombie(ProcessHandle process) {
+        try {
+            String status = Files.readString(
+                    Path.of("/proc", Long.toString(process.pid()), "status"), StandardCharsets.ISO_8859_1);
+            // The state is only that of the main thread, and other threads may run on.
+            return status.contains("\nState:\tZ") && status.contains("\nThreads:\t1\n");
+        } catch (IOException _) {
+            return false;
+        }
     }
 
     /** The children of one process, as Linux shows them without a list. Empty on other systems. */

@@ -1,13 +1,8 @@
 package dev.highlander.internal.supervisor;
 
-import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.highlander.supervisor.Child;
-import dev.highlander.supervisor.Exit;
-import dev.highlander.supervisor.StopReason;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -16,7 +11,7 @@ import org.junit.jupiter.api.condition.OS;
 
 /**
  * At the limit of processes, no thread can start. A command whose start fails for that reason must not run on, because its key is
- * released. And a command that waits for its descendants must still end.
+ * released.
  */
 @EnabledOnOs(OS.LINUX)
 class CommandAtThreadLimitTest {
@@ -41,19 +36,18 @@ class CommandAtThreadLimitTest {
 
     @Test
     @Tag("thorough")
-    void a_command_ends_after_its_descendants() throws Exception {
-        Process process = new ProcessBuilder("sh", "-c", "(trap '' TERM; echo ready; exec sleep 1000) & wait").start();
-        assertThat(process.getInputStream().read()).isEqualTo('r');
-        CountDownLatch asked = new CountDownLatch(1);
-        Child child = new CommandChild("sh", process, work -> {
-            asked.countDown();
-            throw new OutOfMemoryError("unable to create native thread");
-        });
-        child.stop(StopReason.SHUTDOWN, Long.MAX_VALUE);
-        boolean wanted = asked.await(120, SECONDS);
-        child.kill(StopReason.SHUTDOWN);
-        assertThat(wanted).isTrue();
-        assertThat(child.ended().toCompletableFuture().get(120, SECONDS))
-                .isEqualTo(Exit.stopped().withStatus(143));
+    void a_command_that_no_thread_can_wait_for_is_killed_with_its_descendants() throws Exception {
+        Process process = new ProcessBuilder("sh", "-c", "sleep 1000 & echo $!; wait").start();
+        ProcessHandle descendant = ProcessHandle.of(
+                        Long.parseLong(process.inputReader().readLine()))
+                .orElseThrow();
+
+        assertThatThrownBy(() -> new CommandChild("sh", process, _ -> {
+                    throw new OutOfMemoryError("unable to create native thread");
+                }))
+                .isInstanceOf(OutOfMemoryError.class);
+
+        assertThat(process.exitValue()).isEqualTo(137);
+        assertThat(descendant.info().command()).as("a dead process has none").isEmpty();
     }
 }

@@ -51,6 +51,14 @@ class ModulesArchitectureTest {
             "dev\\.highlander\\.time\\.(Agenda|Time(?!\\.plus))\\..*",
             "dev\\.highlander\\.store\\.spi\\.Store\\.[a-z].*"));
 
+    /** Matches the full names of methods that run work on the common pool or on a virtual thread. */
+    private static final Pattern SHARED_THREADS = Pattern.compile(String.join(
+            "|",
+            "java\\.util\\.concurrent\\.ForkJoin(Pool\\.(execute|submit|invoke|schedule)|Task\\.fork).*",
+            "java\\.lang\\.Process(Handle)?\\.onExit\\(.*",
+            "java\\..*\\.(\\w+Async|delayedExecutor)\\((?!.*\\.Executor\\)).*",
+            "java\\..*\\.(parallel|parallelStream|ofVirtual|startVirtualThread|newVirtualThreadPerTaskExecutor)\\(.*"));
+
     private static final JavaClasses ALL = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
             .withImportOption(location -> !location.contains("/dev/highlander/embedded/"))
@@ -78,6 +86,21 @@ class ModulesArchitectureTest {
                         .flatMap(code -> code.getAccessesFromSelf().stream())
                         .filter(access ->
                                 IMPURE.matcher(access.getTarget().getFullName()).matches())
+                        .map(JavaAccess::getDescription))
+                .isEmpty();
+    }
+
+    /** The application may occupy those threads for any time. Only the command has its JVM to itself. */
+    @Test
+    void nothing_of_a_node_runs_on_the_common_pool_or_on_a_virtual_thread() {
+        assertThat(classes(named("cli\\..*").negate())
+                        .flatMap(type -> type.getAccessesFromSelf().stream())
+                        .filter(access -> SHARED_THREADS
+                                .matcher(access.getTarget().getFullName())
+                                .matches())
+                        // The starter makes virtual threads for the application's own work.
+                        .filter(access -> !(named("spring\\..*").test(access.getOriginOwner())
+                                && access.getName().equals("ofVirtual")))
                         .map(JavaAccess::getDescription))
                 .isEmpty();
     }

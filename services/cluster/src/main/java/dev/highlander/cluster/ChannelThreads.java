@@ -9,11 +9,13 @@ final class ChannelThreads extends DefaultThreadFactory {
         super("jgroups", true, true);
     }
 
-    /** Call this before the transport is initialized. JGroups prefers virtual threads, which are daemons already. */
+    /**
+     * Call this before the transport is initialized. JGroups prefers virtual threads, but those share their carriers with the application.
+     * So the node would send no heartbeat while the application's virtual threads compute.
+     */
     static void giveTo(TP transport) {
-        if (!transport.useVirtualThreads()) {
-            transport.setThreadFactory(new ChannelThreads());
-        }
+        transport.useVirtualThreads(false);
+        transport.setThreadFactory(new ChannelThreads());
     }
 
     @Override

@@ -82,7 +82,9 @@ final class StatusClient<A> implements Receiver, ConnectionListener {
     private A askOnce(HostPort member, Duration timeout) throws Exception {
         InetSocketAddress address = member.resolve("peer");
         byte[] frame = format.writeQuestion(question);
-        try (TcpClient connection = new TcpClient(null, 0, address.getAddress(), address.getPort())) {
+        boolean useVirtualThreads = false; // the application may occupy their carriers
+        try (TcpClient connection =
+                new TcpClient(null, 0, address.getAddress(), address.getPort(), useVirtualThreads)) {
             connection
                     .socketConnectionTimeout((int) timeout.toMillis())
                     .usePeerConnections(true) // Members expect the address of the sender first.
