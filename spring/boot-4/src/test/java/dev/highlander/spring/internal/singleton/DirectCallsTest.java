@@ -32,16 +32,19 @@ import org.springframework.boot.CommandLineRunner;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.test.context.TestComponent;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.cache.annotation.CacheEvict;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.context.annotation.Primary;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.EventListener;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.web.bind.annotation.PostMapping;
 
 /** ShedLock locks any call of a method. With {@code @ClusterSingleton} in its place, the call is unguarded, and a method without a schedule is a loop. */
 @Tag("slow")
@@ -145,6 +148,56 @@ class DirectCallsTest {
                         .isEmpty(),
                 LockedJob.class,
                 JobThatIsOff.class);
+    }
+
+    @TestFactory
+    Stream<DynamicTest> a_decorator_that_nobody_calls_is_no_caller() {
+        return each(
+                decorator -> {
+                    assertThat(warnings(withJob(MailsJob.class, decorator))).isEmpty();
+                    assertThat(warnings(application(decorator))).isEmpty();
+                },
+                Decorator.class,
+                DecoratorBySuperclass.class,
+                TwoDecorators.class);
+    }
+
+    @TestFactory
+    Stream<DynamicTest> a_call_through_a_decorator_is_refused() {
+        return each(
+                decorator -> {
+                    String caller = "the method tick()";
+                    Refusals.assertRefused(
+                            withJob(MailsJob.class, decorator).withUserConfiguration(ThroughInterface.class),
+                            caller,
+                            "Request.runNow(\"mails\", \"send\")");
+                    Refusals.assertRefused(
+                            application(decorator).withUserConfiguration(ThroughInterface.class),
+                            caller,
+                            "has @Scheduled");
+                },
+                Decorator.class,
+                DecoratorBySuperclass.class,
+                TwoDecorators.class);
+    }
+
+    @Test
+    void a_decorator_may_be_a_lambda() {
+        ApplicationContextRunner decorated = withJob(MailsJob.class, DecoratorAsLambda.class);
+
+        assertThat(warnings(decorated)).isEmpty();
+        Refusals.assertRefused(
+                decorated.withUserConfiguration(ThroughInterface.class), "the method tick()", "Request.runNow");
+    }
+
+    @TestFactory
+    Stream<DynamicTest> a_decorator_that_spring_calls_or_that_calls_itself_is_refused() {
+        return each(
+                decorator -> Refusals.assertRefused(withJob(MailsJob.class, decorator), "\"mails\"", "Request.runNow"),
+                ScheduledDecorator.class,
+                DecoratorAsController.class,
+                DecoratorWithButton.class,
+                WithoutCommonType.class);
     }
 
     @Test
@@ -275,6 +328,90 @@ class DirectCallsTest {
         @Scheduled(cron = "-")
         @ClusterSingleton("mails")
         public void send() {}
+    }
+
+    @Primary
+    record Decorator(Mails mails) implements Sender {
+        @Override
+        @CacheEvict("mails")
+        public void send() {
+            mails.send();
+        }
+    }
+
+    @Primary
+    static class DecoratorBySuperclass extends Mails {
+        private final Mails next;
+
+        DecoratorBySuperclass(@Qualifier("mails") Mails next) {
+            this.next = next;
+        }
+
+        @Override
+        public void send() {
+            next.send();
+        }
+    }
+
+    static class DecoratorAsLambda {
+        @Bean
+        @Primary
+        Sender decorator(MailsJob mails) {
+            return mails::send;
+        }
+    }
+
+    static class TwoDecorators {
+        record Forwarder(Sender next) implements Sender {
+            @Override
+            public void send() {
+                next.send();
+            }
+        }
+
+        @Bean
+        @Primary
+        Sender outer(@Qualifier("inner") Sender inner) {
+            return new Forwarder(inner);
+        }
+
+        @Bean
+        Sender inner(Mails mails) {
+            return new Forwarder(mails);
+        }
+    }
+
+    record ScheduledDecorator(Mails mails) implements Sender {
+        @Override
+        @Scheduled(cron = RARELY)
+        public void send() {
+            mails.send();
+        }
+    }
+
+    record DecoratorAsController(Mails mails) implements Sender {
+        @Override
+        @PostMapping("/send")
+        public void send() {
+            mails.send();
+        }
+    }
+
+    record DecoratorWithButton(Mails mails) implements Sender {
+        @Override
+        public void send() {
+            mails.send();
+        }
+
+        void press() {
+            send();
+        }
+    }
+
+    record WithoutCommonType(Mails mails) {
+        void send() {
+            mails.send();
+        }
     }
 
     record LazyButton(@Lazy Sender mails) {

@@ -1,7 +1,7 @@
 package dev.highlander.spring.internal.singleton;
 
 import dev.highlander.spring.internal.scheduled.ScheduledMethod;
-import dev.highlander.spring.internal.singleton.DirectCalls.Target;
+import dev.highlander.spring.internal.singleton.DirectCalls.Entry;
 import dev.highlander.spring.internal.singleton.MethodCalls.Call;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -169,8 +169,41 @@ final class CallingBean {
         return isCalledAtStart(method) || !ScheduledMethod.annotations(method).isEmpty();
     }
 
+    /** Returns the method by which this bean forwards calls to {@code target}, if it is a decorator. */
+    Optional<Entry> asDecoratorOf(Entry target) {
+        return implementationOf(target)
+                .filter(own -> certainlyCalls(factory == null ? own : factory, target))
+                .map(own -> new Entry(bean, own));
+    }
+
+    /** Whether {@code from} exists because this bean has the type of {@code target}, and runs only if the application calls it. */
+    boolean onlyForwards(Method from, Entry target) {
+        return implementationOf(target)
+                .filter(own -> factory != null || own.equals(from))
+                .isPresent();
+    }
+
+    /** Only a type of the application counts, because a library calls the methods of its own types, such as {@link Runnable}. */
+    private Optional<Method> implementationOf(Entry target) {
+        String name = target.method().getName();
+        Class<?>[] parameters = target.method().getParameterTypes();
+        boolean isShared = !is(target.bean())
+                && Stream.concat(
+                                ClassUtils.getAllInterfacesForClassAsSet(type).stream(),
+                                Stream.<Class<?>>iterate(type, each -> each != null, Class::getSuperclass))
+                        .filter(each -> each.isAssignableFrom(target.bean().type()))
+                        .flatMap(each -> Stream.ofNullable(ReflectionUtils.findMethod(each, name, parameters)))
+                        .anyMatch(declared -> SingletonAnnotations.isOfApplication(declared.getDeclaringClass()));
+        return Optional.ofNullable(isShared ? ReflectionUtils.findMethod(type, name, parameters) : null)
+                .filter(own -> !UnguardedCalls.hasCallingAnnotation(own) && !bean.isEntry(own));
+    }
+
+    boolean certainlyCalls(Method from, Entry target) {
+        return calls().behind(from).anyMatch(call -> certainlyReaches(call, target));
+    }
+
     /** Whether {@code call} is not known to reach another object. A type of the JDK, such as {@link Runnable}, says too little. */
-    boolean mayReach(Call call, Target target) {
+    boolean mayReach(Call call, Entry target) {
         return typeOfReceiver(call, target)
                 .filter(owner -> isReceiver(call, owner, target)
                         .orElseGet(() -> !call.owner().startsWith("java.")
@@ -180,7 +213,7 @@ final class CallingBean {
     }
 
     /** A call through an interface or a superclass may reach another implementation, so its receiver must be known. */
-    boolean certainlyReaches(Call call, Target target) {
+    boolean certainlyReaches(Call call, Entry target) {
         Class<?> exact = ClassUtils.getUserClass(target.bean().type());
         return typeOfReceiver(call, target)
                 .filter(owner -> isReceiver(call, owner, target).orElseGet(() -> owner == exact && isOnlyBean(owner)))
@@ -188,7 +221,7 @@ final class CallingBean {
     }
 
     /** Empty unless the call fits the target. */
-    private static Optional<Class<?>> typeOfReceiver(Call call, Target target) {
+    private static Optional<Class<?>> typeOfReceiver(Call call, Entry target) {
         ClassLoader loader = target.bean().type().getClassLoader();
         return call.hasSignatureOf(target.method()) && ClassUtils.isPresent(call.owner(), loader)
                 ? Optional.<Class<?>>of(ClassUtils.resolveClassName(call.owner(), loader))
@@ -197,7 +230,7 @@ final class CallingBean {
     }
 
     /** Says whether the call is made on the target's bean. Empty unless its receiver is {@code this}, or a field that has its value. */
-    private Optional<Boolean> isReceiver(Call call, Class<?> owner, Target target) {
+    private Optional<Boolean> isReceiver(Call call, Class<?> owner, Entry target) {
         if (factory != null || call.receiver() == null) {
             return Optional.empty();
         }

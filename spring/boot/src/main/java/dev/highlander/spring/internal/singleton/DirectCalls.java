@@ -29,6 +29,9 @@ final class DirectCalls {
 
     private record Job(SingletonAnnotations bean, Method method, String key, String name) implements Target {}
 
+    /** A method whose call runs a target: the target itself, or the method of a decorator that forwards to it. */
+    record Entry(SingletonAnnotations bean, Method method) {}
+
     private DirectCalls() {}
 
     /**
@@ -50,12 +53,11 @@ final class DirectCalls {
         if (targets.isEmpty()) {
             return;
         }
-        for (SingletonAnnotations bean : all) {
-            if (SingletonAnnotations.isOfApplication(bean.type())) {
-                CallingBean caller = new CallingBean(beans, bean);
-                targets.forEach(target -> check(caller, target));
-            }
-        }
+        List<CallingBean> callers = all.stream()
+                .filter(bean -> SingletonAnnotations.isOfApplication(bean.type()))
+                .map(bean -> new CallingBean(beans, bean))
+                .toList();
+        targets.forEach(target -> check(callers, target));
     }
 
     /** ShedLock still locks each call of a method with its annotation. */
@@ -70,39 +72,51 @@ final class DirectCalls {
         }
     }
 
-    private static void check(CallingBean caller, Target target) {
-        if (!caller.mayHave(target.bean()) || caller.isTestOf(target.bean())) {
-            return;
-        }
-        if (target instanceof Loop loop) {
-            checkLoop(caller, loop);
-        } else if (target instanceof Job job && !caller.is(job.bean())) {
-            checkJob(caller, job);
+    /** A decorator must implement the method even if nothing calls it. So it is no caller, but its own callers are searched too. */
+    private static void check(List<CallingBean> callers, Target target) {
+        List<Entry> entries = new ArrayList<>(List.of(new Entry(target.bean(), target.method())));
+        for (int next = 0; next < entries.size(); next++) {
+            Entry entry = entries.get(next);
+            for (CallingBean caller : callers) {
+                if (!caller.mayHave(entry.bean) || caller.isTestOf(target.bean())) {
+                    continue;
+                }
+                caller.asDecoratorOf(entry)
+                        .filter(decorator -> !entries.contains(decorator))
+                        .ifPresent(entries::add);
+                switch (target) {
+                    case Loop loop -> checkLoop(caller, loop, entry);
+                    case Job job -> checkJob(caller, job, entry);
+                }
+            }
         }
     }
 
-    private static void checkJob(CallingBean caller, Job job) {
+    private static void checkJob(CallingBean caller, Job job, Entry entry) {
+        if (caller.is(job.bean())) {
+            return;
+        }
         for (Method from : caller.methodsAfterStart()) {
-            if (caller.calls().behind(from).anyMatch(call -> caller.certainlyReaches(call, job))) {
+            if (caller.certainlyCalls(from, entry) && !caller.onlyForwards(from, entry)) {
                 throw SingletonProblems.calledJob(
                         job.bean().origin(job.method()), caller.name(from), job.key, job.name);
             }
         }
     }
 
-    private static void checkLoop(CallingBean caller, Loop loop) {
+    private static void checkLoop(CallingBean caller, Loop loop, Entry entry) {
         Set<Call> recursion = caller.is(loop.bean())
                 ? Set.copyOf(caller.calls().behind(loop.method()).toList())
                 : Set.of();
         for (Method from : caller.methods()) {
             List<Call> calls = caller.calls()
                     .behind(from)
-                    .filter(call -> !recursion.contains(call) && caller.mayReach(call, loop))
+                    .filter(call -> !recursion.contains(call) && caller.mayReach(call, entry))
                     .toList();
-            if (calls.isEmpty()) {
+            if (calls.isEmpty() || caller.onlyForwards(from, entry)) {
                 continue;
             }
-            boolean isCertain = calls.stream().anyMatch(call -> caller.certainlyReaches(call, loop));
+            boolean isCertain = calls.stream().anyMatch(call -> caller.certainlyReaches(call, entry));
             SetupException problem =
                     SingletonProblems.calledLoop(loop.bean().origin(loop.method()), caller.name(from), loop.restart());
             if (isCertain && loop.restart() == Restart.ALWAYS) {

@@ -59,6 +59,10 @@ final class UnguardedCalls {
             "DeleteOperation",
             "ManagedOperation");
 
+    /** Further annotations by which Spring and other libraries call a method. {@code HttpMethod} is on those of JAX-RS. */
+    private static final Pattern CALLING =
+            Pattern.compile("\\w*(Listener|Mapping|Job|Tool)|Scheduled|Schedules|Recurring|HttpExchange|HttpMethod");
+
     /** Annotations that make a method the source or a step of a flow of Spring Integration. */
     private static final Set<String> FLOW_STEPS = Set.of("InboundChannelAdapter", "ServiceActivator");
 
@@ -205,6 +209,14 @@ final class UnguardedCalls {
                 && annotations.stream()
                         .map(UnguardedCalls::simpleName)
                         .anyMatch(name -> name.endsWith("Listener") || HANDLERS.contains(name));
+    }
+
+    /** Whether an annotation makes a library call {@code method}, as for a schedule, a request or a message. */
+    static boolean hasCallingAnnotation(Method method) {
+        return annotations(method).stream()
+                .map(UnguardedCalls::simpleName)
+                .anyMatch(name ->
+                        ANNOTATIONS.contains(name) || CALLING.matcher(name).matches());
     }
 
     /** Whether Spring calls {@code method} of {@code bean} while the application starts. */
