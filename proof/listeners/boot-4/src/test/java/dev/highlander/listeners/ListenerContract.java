@@ -19,6 +19,7 @@ import dev.highlander.lock.Loss;
 import dev.highlander.spring.LocksHealth;
 import dev.highlander.spring.internal.SetupException;
 import dev.highlander.spring.internal.messaging.Receivers;
+import dev.highlander.spring.internal.messaging.listeners.Listeners;
 import dev.highlander.testkit.FakeLocks;
 import dev.highlander.time.Time;
 import java.time.Duration;
@@ -49,6 +50,7 @@ import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ClassUtils;
 
 /** Tests an annotated listener on each real broker. Each instance has fake locks of its own, so the test decides who holds the key. */
 @ExtendWith(OutputCaptureExtension.class)
@@ -359,9 +361,10 @@ abstract class ListenerContract {
                         each -> each.kind() == Trouble.Kind.WORK_FAILED);
     }
 
-    private Instance startSwitchedOff() {
+    private Instance startSwitchedOff(Class<?>... listeners) {
         return start(
-                List.of(singleton()),
+                List.of(listeners),
+                "other=" + queue,
                 "spring.kafka.listener.auto-startup=false",
                 "spring.jms.listener.auto-startup=false",
                 "spring.rabbitmq.listener.simple.auto-startup=false");
@@ -372,6 +375,13 @@ abstract class ListenerContract {
                 .filter(bean -> bean.getKey().endsWith("ListenerEndpointRegistry"))
                 .map(Map.Entry::getValue)
                 .toList();
+    }
+
+    private static Lifecycle ownRegistry(Instance instance) {
+        return registries(instance).stream()
+                .filter(each -> ReflectionTestUtils.invokeMethod(each, "getListenerContainer", "orders") != null)
+                .findFirst()
+                .orElseThrow();
     }
 
     private static List<Lifecycle> listedContainers(Instance instance) {
@@ -387,9 +397,7 @@ abstract class ListenerContract {
 
     @Test
     void without_auto_startup_it_claims_its_key_only_when_the_application_starts_it(CapturedOutput log) {
-        Instance instance = startSwitchedOff();
-        instance.context.stop();
-        instance.context.start();
+        Instance instance = startSwitchedOff(singleton());
         instance.context.getBean(Receivers.class).listeners().warnUnlessStartedIn(Duration.ZERO);
 
         assertThat(isOpen(instance)).isFalse();
@@ -409,12 +417,12 @@ abstract class ListenerContract {
 
     @Test
     void the_registry_switches_it_on_and_off_on_a_standby_and_on_the_holder() {
-        Instance instance = startSwitchedOff();
-        registries(instance).forEach(Lifecycle::start);
-        assertThat(isOpen(instance)).isTrue();
+        Instance instance = start(List.of(singleton()));
+        assertThat(ownRegistry(instance).isRunning()).isTrue();
 
         registries(instance).forEach(Lifecycle::stop);
         soon().until(() -> !isOpen(instance) && instance.locks.waiting(ORDERS) == 0);
+        assertThat(ownRegistry(instance).isRunning()).isFalse();
 
         registries(instance).forEach(Lifecycle::start);
         FakeLocks.FakeHold hold = instance.grant();
@@ -425,6 +433,40 @@ abstract class ListenerContract {
 
         container(instance).start();
         soon().until(() -> isOpen(instance));
+    }
+
+    @Test
+    void without_auto_startup_the_first_start_of_the_registry_switches_it_on() {
+        Instance instance = startSwitchedOff(singleton());
+
+        ownRegistry(instance).start();
+
+        assertThat(isOpen(instance)).isTrue();
+    }
+
+    /** Which start leaves a listener off differs by library and by version, so a plain listener gives the expected answer. */
+    @Test
+    void without_auto_startup_it_stays_off_where_a_plain_listener_does() {
+        Instance instance = startSwitchedOff(singleton(), ordinary());
+        Lifecycle registry = ownRegistry(instance);
+        List<Lifecycle> others = new ArrayList<>(listedContainers(instance));
+        others.remove(container(instance));
+        Lifecycle plain = others.getFirst();
+        Listeners listeners = instance.context.getBean(Receivers.class).listeners();
+        BiConsumer<String, Runnable> compareAfter = (name, start) -> {
+            start.run();
+            assertThat(listeners.isSwitchedOff(ORDERS)).as(name).isEqualTo(!plain.isRunning());
+            soon().until(() -> isOpen(instance) == plain.isRunning());
+            registry.stop();
+        };
+
+        if (ClassUtils.hasMethod(ConfigurableApplicationContext.class, "restart")) { // from Boot 4 on
+            compareAfter.accept("context.restart", () -> ReflectionTestUtils.invokeMethod(instance.context, "restart"));
+        }
+        registry.stop();
+        compareAfter.accept("registry.start", registry::start);
+        instance.context.stop();
+        compareAfter.accept("context.start", instance.context::start);
     }
 
     @Test

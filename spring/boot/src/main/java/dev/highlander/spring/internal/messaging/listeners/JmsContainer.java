@@ -208,12 +208,17 @@ public final class JmsContainer extends GatedContainer {
 
         @Override
         public Collection<MessageListenerContainer> getListenerContainers() {
-            return listeners.withoutSingletons(super.getListenerContainers());
+            return listeners.listed(super.getListenerContainers());
         }
 
         @Override
         public void start() {
-            listeners.startRegistry(super.getListenerContainers(), super::start);
+            listeners.startRegistry(super::start);
+        }
+
+        @Override
+        public boolean isRunning() {
+            return listeners.withStandIns(super::isRunning);
         }
 
         @Override

@@ -472,12 +472,12 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
 
         @Override
         public Collection<MessageListenerContainer> getListenerContainers() {
-            return listeners.withoutSingletons(super.getListenerContainers());
+            return listeners.listed(super.getListenerContainers());
         }
 
         @Override
         public void start() {
-            listeners.startRegistry(super.getListenerContainers(), super::start);
+            listeners.startRegistry(super::start);
         }
 
         @Override

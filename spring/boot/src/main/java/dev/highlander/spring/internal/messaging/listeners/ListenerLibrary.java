@@ -62,8 +62,7 @@ public enum ListenerLibrary {
 
     /** Takes control of {@code container}. Empty if it is not of a supported type. */
     static Optional<ListenerContainer> wrapContainer(Object container, ConfigurableListableBeanFactory beans) {
-        LibraryName.resolve(
-                "it can't tell Spring's start and stop of the listeners from the application's", LIFECYCLES);
+        LibraryName.resolve("it can't tell Spring's stop of the listeners from the application's", LIFECYCLES);
         Object target = Objects.requireNonNullElse(AopProxyUtils.getSingletonTarget(container), container);
         return Stream.of(values())
                 .filter(each -> Beans.isA(target.getClass(), each.containerType))

@@ -6,7 +6,10 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.ProxyFactory;
 
 /**
  * Says whether the application wants a listener method to run on this instance. It is off while the container's auto-startup is off, and
@@ -24,7 +27,10 @@ final class ListenerSwitch {
     /** Is counted down when the switch turns on; null while it is on. */
     private volatile @Nullable CountDownLatch off;
 
-    /** {@code onStart} is called when the application has turned the switch on by starting the container. */
+    /** Whether a plain listener would run. Unlike the switch, this follows Spring's own stop and start of the context. */
+    private volatile boolean wouldRun;
+
+    /** {@code onStart} is called when a start of the container or of its registry has turned the switch on. */
     ListenerSwitch(ListenerContainer container, Runnable onStart) {
         this.container = container;
         this.onStart = onStart;
@@ -34,12 +40,36 @@ final class ListenerSwitch {
         return off != null;
     }
 
-    synchronized void turnOn() {
+    /** Returns an object that the registry can start and stop in place of {@code real}, as if that were a plain listener's container. */
+    Object standInFor(Object real) {
+        ProxyFactory standIn = new ProxyFactory(real);
+        standIn.addAdvice((MethodInterceptor) call -> switch (call.getMethod().getName()) {
+            case "start" -> {
+                if (turnOn()) {
+                    onStart.run();
+                }
+                yield null;
+            }
+            case "stop" -> {
+                wouldRun = false;
+                Stream.of(call.getArguments()).map(Runnable.class::cast).forEach(Runnable::run);
+                yield null;
+            }
+            case "isRunning" -> wouldRun;
+            default -> call.proceed();
+        });
+        return standIn.getProxy(real.getClass().getClassLoader());
+    }
+
+    /** Returns whether it was off. */
+    private synchronized boolean turnOn() {
+        wouldRun = true;
         CountDownLatch wasOff = off;
         off = null;
         if (wasOff != null) {
             wasOff.countDown();
         }
+        return wasOff != null;
     }
 
     /** Also undoes a start of the container that has not been noticed yet. */
@@ -98,8 +128,7 @@ final class ListenerSwitch {
             return false;
         }
         container.stopIfStartedByOthers();
-        turnOn();
-        return true;
+        return turnOn();
     }
 
     private static boolean isOver(CountDownLatch latch, long millis) {

@@ -1,6 +1,5 @@
 package dev.highlander.spring.internal.messaging.listeners;
 
-import static dev.highlander.spring.internal.LibraryName.LIFECYCLES;
 import static dev.highlander.spring.internal.LibraryName.LIFECYCLES_STOP;
 
 import dev.highlander.lock.Key;
@@ -17,11 +16,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -49,14 +48,14 @@ public final class Listeners {
 
     private final ConfigurableListableBeanFactory beans;
     private final Map<Method, ListenerContainer> byMethod = new ConcurrentHashMap<>();
-    private final Map<Object, Method> methodsByContainer = new ConcurrentHashMap<>();
+    private final Map<Object, ListenerSwitch> switchesByContainer = new ConcurrentHashMap<>();
     private final Map<Method, ListenerSwitch> switches = new ConcurrentHashMap<>();
     private final List<Listener> listeners = new ArrayList<>();
     private final AtomicBoolean hasStarted = new AtomicBoolean();
     private volatile Supplier<CompletableFuture<?>> onSwitch = () -> CompletableFuture.completedFuture(null);
 
-    /** The threads on which a registry is starting or stopping its own containers. */
-    private final Set<Thread> inRegistry = ConcurrentHashMap.newKeySet();
+    /** Is bound while a registry goes through its own containers. */
+    private final ScopedValue<Boolean> isInRegistry = ScopedValue.newInstance();
 
     /** A listener method that is to run as a singleton. */
     private record Listener(Key key, Object bean, Method method) {}
@@ -173,7 +172,7 @@ public final class Listeners {
             wanted.turnOff();
         }
         switches.put(method, wanted);
-        methodsByContainer.put(raw, method);
+        switchesByContainer.put(raw, wanted);
     }
 
     /** Calls {@code listener} when the application has switched listeners on or off. It returns the end of their stops. */
@@ -219,22 +218,9 @@ public final class Listeners {
                 .allMatch(name -> settings.bind(name, Boolean.class).orElseGet(() -> true));
     }
 
-    /** Called when the registry of {@code containers} is started. Only a call by the application switches listeners on. */
-    void startRegistry(Collection<?> containers, Runnable startOthers) {
-        List<ListenerSwitch> ours = switchesOf(containers);
-        if (ours.stream().anyMatch(ListenerSwitch::isOff) && !isStartedBySpring()) {
-            ours.forEach(ListenerSwitch::turnOn);
-            switched();
-        }
-        withSingletonsHidden(startOthers);
-    }
-
-    /** Looks only at the direct caller, because a lifecycle bean of the application may start the registry in its own start. */
-    private static boolean isStartedBySpring() {
-        return Stream.of(new Throwable().getStackTrace())
-                .filter(frame -> !frame.getClassName().startsWith(Listeners.class.getPackageName() + "."))
-                .limit(1)
-                .anyMatch(LIFECYCLES::isInLibrary);
+    /** The library decides which listeners a start switches on, because its rule for auto-startup differs by version. */
+    void startRegistry(Runnable start) {
+        runWithStandIns(start);
     }
 
     /** Called when the registry of {@code containers} is stopped. If Spring does that, it stops the singletons too. */
@@ -252,25 +238,25 @@ public final class Listeners {
                         .join();
             }
         }
-        withSingletonsHidden(stopOthers);
+        runWithStandIns(stopOthers);
     }
 
     private List<ListenerSwitch> switchesOf(Collection<?> containers) {
         return containers.stream()
-                .flatMap(each -> Stream.ofNullable(methodsByContainer.get(each)))
-                .flatMap(method -> Stream.ofNullable(switches.get(method)))
+                .flatMap(each -> Stream.ofNullable(switchesByContainer.get(each)))
                 .toList();
     }
 
-    private void withSingletonsHidden(Runnable action) {
-        boolean isOutermost = inRegistry.add(Thread.currentThread());
-        try {
+    private void runWithStandIns(Runnable action) {
+        boolean _ = withStandIns(() -> {
             action.run();
-        } finally {
-            if (isOutermost) {
-                inRegistry.remove(Thread.currentThread());
-            }
-        }
+            return true;
+        });
+    }
+
+    /** Runs a method of a registry that goes through its containers. */
+    boolean withStandIns(BooleanSupplier method) {
+        return ScopedValue.where(isInRegistry, true).call(method::getAsBoolean);
     }
 
     private static void warnOfSubscription(ListenerContainer container, String origin) {
@@ -282,15 +268,22 @@ public final class Listeners {
         }
     }
 
-    /** Keeps a singleton's container in the list while it is switched off, so that the application can start it with all others. */
-    <C> List<C> withoutSingletons(Collection<C> all) {
-        boolean hidesAll = inRegistry.contains(Thread.currentThread());
-        return all.stream()
-                .filter(each -> {
-                    Method method = methodsByContainer.get(each);
-                    return method == null || (!hidesAll && isSwitchedOff(method));
-                })
-                .toList();
+    /**
+     * Returns the containers that a registry lists. The registry itself gets a stand-in for that of a singleton. The application gets it
+     * only while it is switched off, so that it can start it with all others.
+     */
+    @SuppressWarnings("unchecked") // a stand-in has the interfaces of its container
+    <C> List<C> listed(Collection<C> all) {
+        List<C> listed = new ArrayList<>();
+        for (C each : all) {
+            ListenerSwitch wanted = switchesByContainer.get(each);
+            if (wanted != null && isInRegistry.isBound()) {
+                listed.add((C) wanted.standInFor(each));
+            } else if (wanted == null || wanted.isOff()) {
+                listed.add(each);
+            }
+        }
+        return List.copyOf(listed);
     }
 
     private static Method declaredMethod(Object bean, Method method) {
