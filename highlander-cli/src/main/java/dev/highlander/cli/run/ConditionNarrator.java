@@ -1,6 +1,7 @@
 package dev.highlander.cli.run;
 
 import dev.highlander.cli.log.Narrator;
+import dev.highlander.internal.shared.LoggedCauses;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Condition.Problem;
 import java.util.List;
@@ -13,6 +14,7 @@ final class ConditionNarrator {
     private static final String USABLE = "the lock service can be used again";
 
     private final Narrator narrator;
+    private final LoggedCauses causes = new LoggedCauses();
     private boolean troubled;
     private boolean wasUnusable;
     private @Nullable Problem problem;
@@ -25,12 +27,14 @@ final class ConditionNarrator {
     synchronized void condition(Condition condition) {
         Problem present = condition.problem().orElse(null);
         wasUnusable |= present != null && condition.phase() != Condition.Phase.READY;
-        if (present != null && !repeats(present)) {
-            boolean isFirstWait = condition.phase() != Condition.Phase.READY && condition.isReached();
-            troubled |= !isFirstWait;
-            narrator.warnOrInfo(!isFirstWait, present.toString(), Map.of("code", present.code()));
+        if (present != null) {
+            if (causes.isNew(present, problem != null && problem.code().equals(present.code()))) {
+                boolean isFirstWait = condition.phase() != Condition.Phase.READY && condition.isReached();
+                troubled |= !isFirstWait;
+                narrator.warnOrInfo(!isFirstWait, present.toString(), Map.of("code", present.code()));
+            }
             problem = present;
-        } else if (condition.phase() == Condition.Phase.READY && present == null && problem != null) {
+        } else if (condition.phase() == Condition.Phase.READY && problem != null) {
             String end = wasUnusable ? USABLE : "the problem " + problem.code() + " is over";
             if (troubled) {
                 narrator.log("INFO", end, Map.of());
@@ -41,13 +45,6 @@ final class ConditionNarrator {
             wasUnusable = false;
             problem = null;
         }
-    }
-
-    /** The description is not compared, because it may quote the server's answer, which can name another entry in each attempt. */
-    private boolean repeats(Problem present) {
-        return problem != null
-                && problem.code().equals(present.code())
-                && problem.remedy().equals(present.remedy());
     }
 
     /** Reports the problems that the lock service has beside that of its condition. */

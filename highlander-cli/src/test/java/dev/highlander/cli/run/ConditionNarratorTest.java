@@ -11,6 +11,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ConditionNarratorTest {
@@ -34,6 +36,32 @@ class ConditionNarratorTest {
                         Condition.ready(),
                         refused("lease-1", "Grant update.")))
                 .hasSize(3);
+    }
+
+    @Test
+    void a_new_cause_is_logged_although_its_code_and_remedy_are_the_same() {
+        assertThat(warningsFor(
+                        refused("a missing label", "Check the policy."),
+                        refused("a full quota", "Check the policy."),
+                        refused("a missing label", "Check the policy."),
+                        refused("a full quota", "Check the policy.")))
+                .hasSize(2)
+                .last()
+                .asString()
+                .contains("a full quota");
+    }
+
+    @Test
+    void a_description_that_never_repeats_does_not_flood_the_log_or_hide_a_new_remedy() {
+        Stream<Condition> many =
+                IntStream.range(1, 50).mapToObj(length -> refused("x".repeat(length), "Add the label."));
+
+        assertThat(warningsFor(Stream.concat(many, Stream.of(refused("x", "Raise the quota.")))
+                        .toArray(Condition[]::new)))
+                .hasSizeLessThan(10)
+                .last()
+                .asString()
+                .contains("Raise the quota.");
     }
 
     private static Condition refused(String lease, String remedy) {

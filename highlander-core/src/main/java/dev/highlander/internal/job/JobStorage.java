@@ -4,6 +4,7 @@ import dev.highlander.Term;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.schedule.JobQueue;
 import dev.highlander.internal.shared.KeyShelf;
+import dev.highlander.internal.shared.LoggedCauses;
 import dev.highlander.internal.shared.MessageCodec;
 import dev.highlander.internal.shared.SharedRecord;
 import dev.highlander.internal.shared.Stamp;
@@ -43,6 +44,7 @@ public final class JobStorage {
     private static final int EAGER_LOOKS = 30;
 
     private final Locks locks;
+    private final LoggedCauses causes = new LoggedCauses();
     private final Agenda agenda;
     private final GoneJobs gone;
     private final String id = UUID.randomUUID().toString().substring(0, 8);
@@ -180,7 +182,7 @@ public final class JobStorage {
         if (why != null && stored) { // the next holder would trust a record that lacks this node's runs
             throw new LocksUnavailableException(why.toString(), null);
         }
-        if (why != null && (absence == null || !why.code().equals(absence.code()))) {
+        if (why != null && causes.isNew(why, absence != null && why.code().equals(absence.code()))) {
             JobLog.notStored(why);
         }
         absence = why;

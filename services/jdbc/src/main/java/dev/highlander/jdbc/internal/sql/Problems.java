@@ -66,6 +66,21 @@ public final class Problems {
                     database + " is unreachable" + said,
                     "Add the JDBC driver of that database to the class path, or correct the URL.");
         }
+        // The drivers raise this themselves, without a number. It is temporary, because it ends when another client
+        // logs in as that user.
+        if (said.contains("Public Key Retrieval is not allowed") || said.contains("RSA public key is not available")) {
+            return new Problem(
+                    "DATABASE_ERROR",
+                    database + " needs TLS or its public key for the first log-in of a user after its start" + said,
+                    "Turn TLS on with sslMode in the URL, or name the server's public key with serverRSAPublicKeyFile,"
+                            + " which MariaDB's driver calls serverRsaPublicKeyFile.");
+        }
+        if (e instanceof SQLException sql && isOfRestart(sql)) {
+            return new Problem(
+                    "UNREACHABLE",
+                    database + " is starting, is shutting down or has ended the session" + said,
+                    "Nothing to do, unless this lasts.");
+        }
         return switch (e instanceof SQLException sql ? Errors.meaningOf(sql) : Errors.Meaning.OTHER) {
             case AUTHENTICATION ->
                 new Problem(
@@ -108,6 +123,12 @@ public final class Problems {
                         database + " or its driver reports an error" + said,
                         "Look for the cause in the log of the database.");
         };
+    }
+
+    /** The states belong to Postgres, and the number to MySQL and MariaDB. */
+    private static boolean isOfRestart(SQLException e) {
+        return Set.of("57P01", "57P02", "57P03").contains(String.valueOf(e.getSQLState()))
+                || ("08S01".equals(e.getSQLState()) && e.getErrorCode() == 1053);
     }
 
     /** Postgres gives a denied function the same SQLSTATE as a denied table, but names it in every language. */

@@ -1,5 +1,6 @@
 package dev.highlander.store.internal.session;
 
+import dev.highlander.internal.shared.LoggedCauses;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.store.spi.StoreException;
@@ -31,6 +32,7 @@ final class Troubles {
 
     private final String where;
     private final Map<Kind, StoreException> failures = new EnumMap<>(Kind.class);
+    private final LoggedCauses causes = new LoggedCauses();
     private final Map<String, Problem> shortLeases = new TreeMap<>();
     /** The kinds of which no request has ended yet. The first one loads classes and connects, so it may time out on a healthy server. */
     private final Set<Kind> mayBeSlow;
@@ -67,8 +69,9 @@ final class Troubles {
             LOG.log(Level.INFO, "A first request to {0} has timed out. Highlander tries again.", where);
             return;
         }
-        if (failures.values().stream()
-                .noneMatch(known -> known.problem().code().equals(next.problem().code()))) {
+        boolean codeGoesOn = failures.values().stream()
+                .anyMatch(known -> known.problem().code().equals(next.problem().code()));
+        if (causes.isNew(next.problem(), codeGoesOn)) {
             LOG.log(Level.WARNING, "{0}", next.problem());
         }
         failures.put(kind, next);
