@@ -23,10 +23,11 @@ jobs:
     env:
       LANG: C.UTF-8
     steps:
+      # Node.js 26 needs libatomic1.
       - name: Install Git and basic tools
         run: |
           apt-get update -q
-          apt-get install -y -q --no-install-recommends bzip2 ca-certificates curl git procps unzip
+          apt-get install -y -q --no-install-recommends bzip2 ca-certificates curl git libatomic1 procps unzip
           git config --system --add safe.directory '*'
       - uses: actions/checkout@v5
         with:

@@ -252,18 +252,6 @@ class ArchiveIT {
         Ended ended = packaged.with("HIGHLANDER_JAVA_HOME", nowhere.toString()).run("--version");
         assertThat(ended.status()).isEqualTo(69);
         assertThat(ended.err()).contains("HIGHLANDER_JAVA_HOME, " + nowhere, "25");
-
-        // The tools, but no Java.
-        Path tools = Files.createDirectory(packaged.directory().resolve("tools"));
-        for (String tool : List.of("sh", "dirname", "readlink", "sed")) {
-            Files.createSymbolicLink(tools.resolve(tool), Path.of("/bin", tool));
-        }
-        ended = packaged.with("HIGHLANDER_JAVA_HOME", null)
-                .with("JAVA_HOME", null)
-                .with("PATH", tools.toString())
-                .run("--version");
-        assertThat(ended.status()).isEqualTo(69);
-        assertThat(ended.err()).startsWith("highlander: There is no Java in the PATH. Install");
     }
 
     @Test

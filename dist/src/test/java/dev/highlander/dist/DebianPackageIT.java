@@ -135,7 +135,7 @@ class DebianPackageIT {
             Files.createFile(root.resolve("var/lib/dpkg/status"));
             // That directory has no shell, so the scripts of the package run outside of it. The PATH may lack /sbin.
             List<String> dpkg =
-                    List.of("dpkg", "--root=" + root, "--force-depends,script-chrootless,bad-path", "--log=/dev/null");
+                    List.of("dpkg", "--root=" + root, "--force-script-chrootless,bad-path", "--log=/dev/null");
 
             Ended installed = packaged.run(with(dpkg, "--install", PACKAGE.toString()), "");
 
@@ -144,6 +144,64 @@ class DebianPackageIT {
             Ended removed = packaged.run(with(dpkg, "--purge", "highlander"), "");
             assertThat(removed.status()).as(removed.err()).isZero();
             assertThat(root.resolve("usr/share/highlander")).doesNotExist();
+        }
+    }
+
+    /** Debian 12 has Java 17, and no package of Java 25. The steps share one machine, because it takes seconds to build. */
+    @Test
+    void beside_an_old_java_it_installs_with_a_warning_and_upgrades_only_once_it_finds_java_25() throws Exception {
+        try (PrivateMachine machine = PrivateMachine.with("dpkg", "dpkg-deb", "dpkg-split", "diff", "tar", "ln")) {
+            Files.copy(PACKAGE, machine.file("/root/highlander.deb"));
+            String install = "dpkg --force-bad-path --log=/dev/null --install /root/highlander.deb";
+            Ended first = machine.run("""
+                    set -e
+                    rm /usr/bin/highlander /usr/bin/java
+                    mkdir -p /var/lib/dpkg/info /var/lib/dpkg/updates /usr/lib/jvm/java-17/bin
+                    touch /var/lib/dpkg/status
+                    """ + install);
+            assertThat(first.status()).as(first.err()).isZero();
+            assertThat(first.err()).contains("There is no Java in the PATH", "25");
+
+            machine.write(
+                    "/usr/lib/jvm/java-17/bin/java",
+                    "rwxr-xr-x",
+                    "#!/bin/sh\necho 'openjdk version \"17.0.15\"' >&2\n");
+            Path installed =
+                    Files.writeString(machine.file("/usr/share/doc/highlander/copyright"), "of the earlier version");
+            Ended refused = machine.run("ln -s /usr/lib/jvm/java-17/bin/java /usr/bin; JAVA_HOME=/opt/java " + install);
+            assertThat(refused.status()).isNotZero();
+            assertThat(refused.err()).contains("Java 25", "HIGHLANDER_JAVA_HOME");
+            assertThat(installed).hasContent("of the earlier version");
+            assertThat(machine.file("/var/lib/dpkg/status")).content(UTF_8).contains("Status: install ok installed");
+
+            for (String remedy :
+                    List.of("export HIGHLANDER_JAVA_HOME=/opt/java", "mv /opt/java /usr/lib/jvm/temurin-25")) {
+                Ended upgraded = machine.run(remedy + " && " + install + " && highlander --version");
+                assertThat(upgraded.status()).as(upgraded.err()).isZero();
+                assertThat(upgraded.err()).doesNotContain("highlander: ");
+            }
+            assertThat(installed).content(UTF_8).doesNotContain("of the earlier version");
+            assertThat(Files.readSymbolicLink(machine.file("/usr/bin/java")))
+                    .hasToString("/usr/lib/jvm/java-17/bin/java");
+        }
+    }
+
+    /** The machine has a network of its own, in which nothing listens. So a connection to any other socket counts as a failed attempt. */
+    @Test
+    void prepare_connects_only_to_a_socket_of_its_own() throws Exception {
+        try (PrivateMachine machine = PrivateMachine.with("ip")) {
+            Ended ended = machine.run(
+                    "ip link set lo up && java -jar /opt/highlander/lib/highlander.jar prepare && grep ^Tcp: /proc/net/snmp");
+
+            assertThat(ended.status()).as(ended.err()).isZero();
+            List<List<String>> rows = ended.out()
+                    .lines()
+                    .map(line -> List.of(line.split(" ", -1)))
+                    .toList();
+            assertThat(rows.getLast().get(rows.getFirst().indexOf("AttemptFails")))
+                    .isEqualTo("0");
+            assertThat(rows.getLast().get(rows.getFirst().indexOf("PassiveOpens")))
+                    .isNotEqualTo("0");
         }
     }
 

@@ -119,7 +119,7 @@ final class ManPage {
         item(
                 "HIGHLANDER_JAVA_HOME",
                 "The Java to use, 25 or newer. Default: that of JAVA_HOME, or if that is older or missing, the one of the"
-                        + " PATH.");
+                        + " PATH, or else one in /usr/lib/jvm.");
         item("JAVA_HOME", "The Java to use if HIGHLANDER_JAVA_HOME is not set.");
         item(
                 "HIGHLANDER_CACHE",

@@ -3,10 +3,13 @@ package dev.highlander.cli;
 import dev.highlander.cli.input.ExitStatus;
 import dev.highlander.postgres.PostgresLocks;
 import dev.highlander.spi.Visitors;
+import dev.highlander.time.Time;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -49,7 +52,7 @@ final class PrepareCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         loadByName();
         runSampleCommands();
-        connectToNobody();
+        connectToItself();
         return ExitStatus.OK;
     }
 
@@ -97,10 +100,26 @@ final class PrepareCommand implements Callable<Integer> {
         }
     }
 
-    /** Loads the classes of a Postgres session, up to its failed attempt to connect. */
-    private static void connectToNobody() throws InterruptedException {
-        try (PostgresLocks locks = PostgresLocks.connect("postgres://nobody@127.0.0.1:1/none")) {
-            Visitors.firstCondition(locks);
+    /** Loads the classes of a Postgres session, up to its failed attempt to connect. Any other port could belong to another program. */
+    private static void connectToItself() throws InterruptedException {
+        try (ServerSocket own = new ServerSocket(0, 0, InetAddress.ofLiteral("127.0.0.1"))) {
+            var _ = Time.system().fork("highlander-prepare", () -> hangUp(own));
+            try (PostgresLocks locks =
+                    PostgresLocks.connect("postgres://nobody@127.0.0.1:" + own.getLocalPort() + "/none")) {
+                Visitors.firstCondition(locks);
+            }
+        } catch (IOException _) {
+            // The build of an image may have no network. The archive then only lacks a few classes.
+        }
+    }
+
+    private static void hangUp(ServerSocket own) {
+        try {
+            while (true) {
+                own.accept().close();
+            }
+        } catch (IOException _) {
+            // The socket is closed.
         }
     }
 }
