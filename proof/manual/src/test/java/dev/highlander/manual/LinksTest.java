@@ -55,7 +55,8 @@ class LinksTest {
     /** Messages and Javadoc of the previous release name these places, and can't follow when one moves. */
     @Test
     void each_place_that_the_previous_release_names_still_has_its_topic() {
-        Map<String, String> topics = Map.ofEntries(
+        List<Map.Entry<String, String>> topics = List.of(
+                Map.entry("adr/0030-private-members-of-spring.md", "private"),
                 Map.entry("coming-from.md", "# Locks outside of schedules\n"),
                 Map.entry("data.md", "# Fence transactions\n"),
                 Map.entry("getting-started.md", "java -jar"),
@@ -63,13 +64,15 @@ class LinksTest {
                 Map.entry("stop-in-time.md", "# When the JVM is halted\n"),
                 Map.entry("spring/loops.md", "# Kotlin coroutines\n"),
                 Map.entry("reference/flows.md", "# A poll at fixed times\n"),
+                Map.entry("reference/flows.md", "@InboundChannelAdapter"),
                 Map.entry("reference/listeners.md", "# Debezium\n"),
+                Map.entry("reference/listeners.md", "# Other listeners\n"),
                 Map.entry("reference/lock-services.md", "# Conditions\n"),
                 Map.entry("reference/page.md", "API\n"),
                 Map.entry("reference/postgres.md", "# Announced heartbeats\n"),
                 Map.entry("reference/status.md", "`missing`"));
 
-        Findings.assertNone(topics.entrySet().stream()
+        Findings.assertNone(topics.stream()
                 .filter(topic ->
                         !text(Checkout.ROOT.resolve("docs/" + topic.getKey())).contains(topic.getValue()))
                 .map(topic -> "docs/" + topic.getKey() + " must keep "
