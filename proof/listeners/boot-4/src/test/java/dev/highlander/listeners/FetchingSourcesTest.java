@@ -9,6 +9,7 @@ import ch.qos.logback.core.read.ListAppender;
 import dev.highlander.Highlander;
 import dev.highlander.Singleton;
 import dev.highlander.drills.fault.SilentProxy;
+import dev.highlander.embedded.PostgresServer;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Loss;
@@ -43,6 +44,7 @@ import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 import java.util.stream.Stream;
+import javax.sql.DataSource;
 import org.apache.sshd.sftp.client.SftpClient.DirEntry;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
@@ -61,6 +63,7 @@ import org.springframework.context.annotation.Import;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.integration.config.EnableIntegration;
+import org.springframework.integration.core.MessageSource;
 import org.springframework.integration.dsl.IntegrationFlow;
 import org.springframework.integration.dsl.IntegrationFlowBuilder;
 import org.springframework.integration.dsl.MessageSourceSpec;
@@ -86,9 +89,13 @@ import org.springframework.integration.sftp.inbound.SftpInboundFileSynchronizer;
 import org.springframework.integration.sftp.inbound.SftpInboundFileSynchronizingMessageSource;
 import org.springframework.integration.sftp.session.DefaultSftpSessionFactory;
 import org.springframework.integration.sftp.session.SftpRemoteFileTemplate;
+import org.springframework.integration.util.DynamicPeriodicTrigger;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.messaging.Message;
+import org.springframework.messaging.support.GenericMessage;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
+import org.springframework.util.ClassUtils;
 
 /** Sources that take several of ten items at once, on real servers. Each stop begins while the first item is in progress. */
 @Tag("thorough")
@@ -110,6 +117,7 @@ class FetchingSourcesTest {
     private final List<Object> handled = new CopyOnWriteArrayList<>();
     private final SharedStore store = new SharedStore();
     private String grace = "10m";
+    private Supplier<PollerSpec> poller = () -> Pollers.fixedDelay(20);
     private TaskScheduler scheduler;
     private String mailbox;
     private File folder;
@@ -441,6 +449,7 @@ class FetchingSourcesTest {
 
     @Test
     void polls_do_not_overlap_where_only_the_handler_marks_an_item() {
+        poller = () -> Pollers.fixedRate(20);
         assertPollsOverlap(false, polled(unfilteredFiles()));
         assertPollsOverlap(false, streams(new SftpSimplePatternFileListFilter("*")));
         assertPollsOverlap(false, polled(downloads().localFilter(new AcceptAllFileListFilter<>())));
@@ -448,18 +457,43 @@ class FetchingSourcesTest {
     }
 
     @Test
+    void polls_with_a_fixed_delay_do_not_overlap() {
+        assertPollsOverlap(false, notedFiles());
+        assertPollsOverlap(false, rowsOf(() -> new GenericMessage<>("row")));
+        poller = () -> Pollers.trigger(new DynamicPeriodicTrigger(20));
+        assertPollsOverlap(false, notedFiles());
+    }
+
+    @Test
+    void polls_of_a_table_do_not_overlap_at_a_fixed_rate() throws ReflectiveOperationException {
+        poller = () -> Pollers.fixedRate(20);
+        String moved = "org.springframework.integration.jdbc.inbound.JdbcPollingChannelAdapter";
+        Object source = Class.forName(ClassUtils.isPresent(moved, null) ? moved : moved.replace(".inbound", ""))
+                .getConstructor(DataSource.class, String.class)
+                .newInstance(
+                        new DriverManagerDataSource(PostgresServer.shared(18).url()), "select 1");
+
+        assertPollsOverlap(false, rowsOf((MessageSource<?>) source));
+    }
+
+    private IntegrationFlowBuilder rowsOf(MessageSource<?> source) {
+        return IntegrationFlow.from(source, adapter -> adapter.poller(poller.get()))
+                .enrichHeaders(Map.of(FileHeaders.FILENAME, "row"));
+    }
+
+    @Test
     void all_other_polls_keep_their_overlap() {
+        poller = () -> Pollers.fixedRate(20);
         assertPollsOverlap(true, notedFiles());
         assertPollsOverlap(true, polled(downloads()));
         var markedMails = Mail.imapInboundAdapter(mailbox)
                 .headerMapper(new DefaultMailHeaderMapper())
                 .maxFetchSize(1);
         // Two fetches at once would close each other's folder.
-        assertPollsOverlap(true, polled(markedMails, Pollers.fixedDelay(1000)));
-        assertPollsOverlap(
-                true,
-                IntegrationFlow.fromSupplier(() -> "row", adapter -> adapter.poller(poller -> poller.fixedDelay(20)))
-                        .enrichHeaders(Map.of(FileHeaders.FILENAME, "row")));
+        assertPollsOverlap(true, polled(markedMails, Pollers.fixedRate(1000)));
+        assertPollsOverlap(true, rowsOf(() -> new GenericMessage<>("row")));
+        poller = () -> Pollers.fixedDelay(20).taskExecutor(new SimpleAsyncTaskExecutor());
+        assertPollsOverlap(true, rowsOf(() -> new GenericMessage<>("row")));
     }
 
     /**
@@ -786,8 +820,8 @@ class FetchingSourcesTest {
                 .filter(filter));
     }
 
-    private static IntegrationFlowBuilder polled(MessageSourceSpec<?, ?> source) {
-        return polled(source, Pollers.fixedDelay(20));
+    private IntegrationFlowBuilder polled(MessageSourceSpec<?, ?> source) {
+        return polled(source, poller.get());
     }
 
     private static IntegrationFlowBuilder polled(MessageSourceSpec<?, ?> source, PollerSpec poller) {

@@ -25,11 +25,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.core.task.SyncTaskExecutor;
 import org.springframework.integration.channel.QueueChannel;
-import org.springframework.integration.channel.ReactiveStreamsSubscribableChannel;
 import org.springframework.integration.endpoint.AbstractEndpoint;
 import org.springframework.integration.endpoint.AbstractPollingEndpoint;
 import org.springframework.integration.endpoint.PollingConsumer;
-import org.springframework.integration.endpoint.SourcePollingChannelAdapter;
 
 /**
  * Lets polling endpoints of Spring Integration finish their polls, and hand over what their sources have taken, before they are stopped.
@@ -96,18 +94,22 @@ final class Pollers {
         failures.add(PollOutcomes.watch(settings));
         settings.addOutermost(poll -> pollIfOpen(endpoint, poll));
         if (!settings.hasExecutor()) {
-            endpoint.setTaskExecutor(includingErrorHandler(endpoint, skippingOverlaps(endpoint, settings.executor())));
+            endpoint.setTaskExecutor(includingErrorHandler(endpoint, skippingOverlaps(settings)));
         }
     }
 
-    /** On virtual threads, Spring lets polls overlap. A reactive channel does not, and would wait for ever for a skipped one. */
-    private Executor skippingOverlaps(AbstractPollingEndpoint endpoint, Executor own) {
-        if (!sources.offersItemInProgress(endpoint) || !(endpoint instanceof SourcePollingChannelAdapter adapter)) {
+    /**
+     * On virtual threads, Spring lets polls overlap. A fixed rate keeps that unless its source offers an item twice, because each tick may
+     * make an item, such as a sample. A reactive channel has no overlap, and would wait for ever for a skipped poll.
+     */
+    private Executor skippingOverlaps(PollerSettings settings) {
+        Executor own = settings.executor();
+        if (!settings.hasFixedDelay() && !settings.readsRows() && !sources.offersItemInProgress(settings.endpoint())) {
             return own;
         }
         Lock polling = new ReentrantLock();
         return poll -> {
-            if (adapter.getOutputChannel() instanceof ReactiveStreamsSubscribableChannel) {
+            if (settings.isReactive()) {
                 own.execute(poll);
             } else if (polling.tryLock()) {
                 try {
