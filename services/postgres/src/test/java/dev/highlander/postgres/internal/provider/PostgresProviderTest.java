@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
 class PostgresProviderTest {
@@ -42,6 +43,24 @@ class PostgresProviderTest {
     })
     void each_url_has_one_provider(String url, String name) {
         assertThat(LockServices.of(Context.PLAIN).provider(url).name()).isEqualTo(name);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "tables:"})
+    void a_node_is_refused_if_its_jdbc_url_names_another_namespace(String prefix) throws Exception {
+        try (Nodes nodes = new Nodes()) {
+            LockSettings settings =
+                    LockSettings.of(prefix + nodes.server.url() + "&namespace=" + nodes.namespace.name());
+
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> Highlander.connect(settings).close())
+                    .withMessageContaining("--namespace");
+            try (Highlander accepted = Highlander.connect(settings.namespace(nodes.namespace))) {
+                await().atMost(Nodes.TIMEOUT)
+                        .until(() -> accepted.locks().condition().isReached());
+            }
+            assertThat(Status.of(settings).keys()).as("a visitor").isNotNull();
+        }
     }
 
     @Test
