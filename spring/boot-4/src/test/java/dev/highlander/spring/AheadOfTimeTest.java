@@ -82,6 +82,16 @@ class AheadOfTimeTest {
     }
 
     @Test
+    void a_singleton_is_refused_if_the_build_had_highlander_switched_off() {
+        Refusals.assertRefused(
+                deployedWith("highlander.enabled=true")
+                        .withPropertyValues("highlander.enabled=false")
+                        .withBean("relay", Relay.class),
+                "The bean \"relay\"",
+                "highlander.enabled=true");
+    }
+
+    @Test
     void a_switch_that_can_no_longer_take_effect_gets_a_warning() {
         assertWarning("highlander.enabled", true);
         assertWarning("highlander.abort-connections", true);

@@ -17,7 +17,7 @@ final class OnSwitchCondition extends SpringBootCondition {
         return new ConditionOutcome(on, property + " is " + on);
     }
 
-    private static boolean isOn(Environment environment, String property) {
+    static boolean isOn(Environment environment, String property) {
         return Binder.get(environment).bind(property, Boolean.class).orElseGet(() -> true);
     }
 

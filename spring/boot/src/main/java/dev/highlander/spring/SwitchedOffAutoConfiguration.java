@@ -4,6 +4,7 @@ import dev.highlander.Highlander;
 import dev.highlander.spring.internal.locks.SwitchedOffLocks;
 import dev.highlander.spring.internal.messaging.Receivers;
 import dev.highlander.spring.internal.messaging.pollers.PollingRoles;
+import dev.highlander.spring.internal.singleton.UnguardedCallCheck;
 import java.time.Duration;
 import java.util.Deque;
 import java.util.concurrent.ConcurrentLinkedDeque;
@@ -11,6 +12,7 @@ import java.util.function.Supplier;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ObjectFactory;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -33,7 +35,8 @@ import org.springframework.util.function.SingletonSupplier;
 @AutoConfiguration
 @Conditional(SwitchedOffAutoConfiguration.Off.class)
 @Import(Receivers.class)
-final class SwitchedOffAutoConfiguration implements BeanFactoryPostProcessor, ApplicationContextAware, DisposableBean {
+final class SwitchedOffAutoConfiguration
+        implements BeanFactoryPostProcessor, ApplicationContextAware, SmartInitializingSingleton, DisposableBean {
     private final Deque<Object> newestFirst = new ConcurrentLinkedDeque<>();
 
     @SuppressWarnings("NullAway.Init") // Spring sets it before it calls any other method
@@ -46,7 +49,6 @@ final class SwitchedOffAutoConfiguration implements BeanFactoryPostProcessor, Ap
 
     @Override
     public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
-        OnSwitchCondition.warnIfChanged(context.getEnvironment(), "highlander.enabled", false);
         Supplier<Object> off = offer(
                 beans,
                 Highlander.class,
@@ -68,6 +70,15 @@ final class SwitchedOffAutoConfiguration implements BeanFactoryPostProcessor, Ap
                     LeaderRoles.class,
                     () -> new LeaderRoles((Highlander) off.get(), context, Duration.ZERO, new PollingRoles(beans)));
         }
+    }
+
+    /** A build ahead of time has this bean even if Highlander is switched on afterwards. */
+    @Override
+    public void afterSingletonsInstantiated() {
+        if (OnSwitchCondition.isOn(context.getEnvironment(), "highlander.enabled")) {
+            UnguardedCallCheck.refuseAnySingleton(context.getBeanFactory());
+        }
+        OnSwitchCondition.warnIfChanged(context.getEnvironment(), "highlander.enabled", false);
     }
 
     private boolean isPresent(String type) {

@@ -3,6 +3,7 @@ package dev.highlander.spring.internal.singleton;
 import static dev.highlander.spring.Refusals.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.Highlander;
 import dev.highlander.Term;
 import dev.highlander.spring.ClusterSingleton;
 import dev.highlander.spring.Fakes;
@@ -13,14 +14,18 @@ import java.util.List;
 import kotlin.coroutines.Continuation;
 import org.junit.jupiter.api.Test;
 import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.beans.factory.FactoryBean;
+import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Scope;
 import org.springframework.context.annotation.ScopedProxyMode;
+import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.scheduling.config.ScheduledTaskHolder;
 
 /** A singleton that can't run fails the start of its application, with the cause and a remedy. */
@@ -39,6 +44,60 @@ class RefusedSingletonsTest {
     void with_a_lifecycle_that_would_start_on_every_instance() {
         assertRefused(Fakes.granted().withBean("eager", Eager.class), "The bean \"eager\"", "isAutoStartup()");
     }
+
+    /** It runs its tasks without a start, so the advice for other lifecycle beans would give two copies. */
+    @Test
+    void with_a_scheduler() {
+        assertRefused(
+                Fakes.granted().withUserConfiguration(OwnScheduler.class), "TaskScheduler", "highlander.schedule");
+        assertRefused(Fakes.granted().withBean(UnstartedScheduler.class), "TaskScheduler", "highlander.schedule");
+    }
+
+    static class OwnScheduler {
+        @Bean
+        @ClusterSingleton("invoices")
+        TaskScheduler invoices() {
+            return new ThreadPoolTaskScheduler();
+        }
+    }
+
+    @ClusterSingleton("invoices")
+    @SuppressWarnings("serial")
+    static class UnstartedScheduler extends ThreadPoolTaskScheduler {
+        @Override
+        public boolean isAutoStartup() {
+            return false;
+        }
+    }
+
+    @Test
+    void with_a_factory_bean_that_hides_the_class_of_its_product() {
+        assertRefused(madeAs(Object.class), "The bean \"made\"", "getObjectType()");
+    }
+
+    @Test
+    void but_not_if_the_factory_declares_that_class_or_only_passes_on_a_bean() {
+        Relay relay = new Relay();
+        for (ApplicationContextRunner application :
+                List.of(madeAs(Relay.class), madeAs(Object.class, relay).withBean("relay", Relay.class, () -> relay))) {
+            application.run(context ->
+                    assertThat(context.getBean(Highlander.class).singletons()).hasSize(1));
+        }
+    }
+
+    private static ApplicationContextRunner madeAs(Class<?> declared) {
+        return madeAs(declared, new Relay());
+    }
+
+    private static ApplicationContextRunner madeAs(Class<?> declared, Relay product) {
+        return Fakes.granted()
+                .withBean("made", Factory.class, () -> new Factory(product, declared))
+                .withBean(UsesProduct.class);
+    }
+
+    record Factory(Object getObject, Class<?> getObjectType) implements FactoryBean<Object> {}
+
+    record UsesProduct(@Qualifier("made") Object made) {}
 
     @Test
     void with_an_engine_that_runs_only_once() {

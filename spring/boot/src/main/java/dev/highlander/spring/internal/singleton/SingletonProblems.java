@@ -55,6 +55,31 @@ final class SingletonProblems {
                         + " ChildSpec. For a schedule that is known only at run time, call highlander.schedule(name, schedule, task).");
     }
 
+    static SetupException isScheduler(String origin) {
+        return new SetupException(
+                origin
+                        + " is a @ClusterSingleton and a TaskScheduler, which runs its tasks on every instance, even without a start.",
+                "Remove the annotation from the scheduler. Put it on each @Scheduled method instead, or call"
+                        + " highlander.schedule(name, schedule, task) for a schedule that is known only at run time.");
+    }
+
+    static SetupException hiddenByFactory(String origin, Class<?> type) {
+        return new SetupException(
+                origin
+                        + " has a @ClusterSingleton that does not run, because its FactoryBean does not declare the class "
+                        + type.getName() + ".",
+                "Return that class from getObjectType().");
+    }
+
+    static SetupException builtSwitchedOff(String origin) {
+        return new SetupException(
+                origin
+                        + " has a @ClusterSingleton that can't run, because highlander.enabled was false when Spring chose the beans, and is"
+                        + " true now.",
+                "If the application is built ahead of time (AOT), build it with highlander.enabled=true. To run no singletons on this"
+                        + " instance, start it with highlander.enabled=false.");
+    }
+
     static SetupException startsByItself(String origin) {
         return new SetupException(
                 origin

@@ -1,7 +1,10 @@
 package dev.highlander.spring.internal.singleton;
 
+import dev.highlander.spring.internal.SetupException;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.Proxy;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +30,9 @@ public final class UnguardedCallCheck
     /** The classes of annotated objects that are not beans. */
     private final Set<Class<?>> strays = ConcurrentHashMap.newKeySet();
 
-    private final Set<String> hidden = ConcurrentHashMap.newKeySet();
+    /** The products whose factories don't declare their classes, by their names. */
+    private final Map<String, SingletonAnnotations> hidden = new ConcurrentHashMap<>();
+
     private volatile boolean started;
     private @Nullable ConfigurableListableBeanFactory beans;
 
@@ -69,16 +74,28 @@ public final class UnguardedCallCheck
     public Object postProcessAfterInitialization(Object bean, String name) {
         if (beans != null && !(bean instanceof FactoryBean) && beans.containsBean(name) && beans.isFactoryBean(name)) {
             SingletonAnnotations real = SingletonAnnotations.of(beans, name, AopProxyUtils.ultimateTargetClass(bean));
-            if (real.areThere() && isHidden(beans, real) && hidden.add(name)) {
-                LOG.log(
-                        Level.WARNING,
-                        "{0} has a @ClusterSingleton that does not run, because its FactoryBean does not declare the class"
-                                + " {1}. Return that class from getObjectType().",
-                        real.origin(),
-                        real.type().getName());
+            if (real.areThere() && isHidden(beans, real) && hidden.putIfAbsent(name, real) == null && started) {
+                problemOfHidden(real).ifPresent(problem -> LOG.log(Level.WARNING, problem.getMessage()));
             }
         }
         return bean;
+    }
+
+    /** Empty if the factory only passes on a bean that runs under its own name. */
+    private Optional<SetupException> problemOfHidden(SingletonAnnotations product) {
+        return isStray(product.type())
+                ? Optional.of(SingletonProblems.hiddenByFactory(product.origin(), product.type()))
+                : Optional.empty();
+    }
+
+    /** Call this if the application has none of Highlander's beans although Highlander is enabled. */
+    public static void refuseAnySingleton(ConfigurableListableBeanFactory beans) {
+        SingletonAnnotations.all(beans)
+                .filter(SingletonAnnotations::areThere)
+                .findFirst()
+                .ifPresent(bean -> {
+                    throw SingletonProblems.builtSwitchedOff(bean.origin());
+                });
     }
 
     private static boolean isHidden(ConfigurableListableBeanFactory beans, SingletonAnnotations real) {
@@ -91,6 +108,10 @@ public final class UnguardedCallCheck
     @Override
     public void afterSingletonsInstantiated() {
         started = true;
+        hidden.values()
+                .forEach(product -> problemOfHidden(product).ifPresent(problem -> {
+                    throw problem;
+                }));
         strays.stream().filter(this::isStray).findAny().ifPresent(type -> {
             throw SingletonProblems.notABean(type);
         });

@@ -32,6 +32,7 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.MergedAnnotation;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
+import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils.MethodFilter;
@@ -150,6 +151,9 @@ final class UnguardedCalls {
     static void refuse(String origin, Class<?> type, @Nullable BeanDefinition definition) {
         if (Beans.isA(type, "io.debezium.engine.DebeziumEngine")) {
             throw SingletonProblems.runsOnlyOnce(origin);
+        }
+        if (TaskScheduler.class.isAssignableFrom(type)) {
+            throw SingletonProblems.isScheduler(origin);
         }
         MethodFilter entries = method -> ENTRIES.contains(method.getName());
         for (Method entry : MethodIntrospector.selectMethods(type, entries)) {
