@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** Joins the runner, the reports and the hints of one singleton, and is that singleton for the application. */
 public final class OpenSingleton implements Singleton {
@@ -244,6 +245,11 @@ public final class OpenSingleton implements Singleton {
     /** See {@link SingletonRunner#expectClose}. */
     public void expectClose() {
         runner.expectClose();
+    }
+
+    /** See {@link SingletonRunner#awaitAfterKilledRuns}. */
+    public void awaitAfterKilledRuns(Supplier<CompletableFuture<?>> leftovers) {
+        runner.awaitAfterKilledRuns(leftovers);
     }
 
     /** Begins to close in a process that stays, so a run keeps its reservation during its grace. */

@@ -18,7 +18,9 @@ import dev.highlander.supervisor.ChildType;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +36,7 @@ public final class SingletonView {
 
     volatile State state = State.STANDBY;
     volatile boolean isClosing;
+    volatile @Nullable Supplier<CompletableFuture<?>> leftovers;
     volatile long asideUntil = Long.MIN_VALUE;
     volatile @Nullable Hold hold;
     volatile @Nullable ChildUnderTerm child;

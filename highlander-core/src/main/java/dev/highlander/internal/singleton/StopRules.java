@@ -14,10 +14,12 @@ import java.util.List;
  * <p>Any code can nest singletons, on any thread, so only the calls of {@code close} show the nesting. {@link NestedStops} records them.
  */
 final class StopRules {
-    /** A step between the end of a child and the release of its key. Each takes a part of the lease at most. */
+    /** A step between the end of a child and the release of its key. Each takes a part of the lease at most, unless it says otherwise. */
     enum CleanUp {
         REMOVE_LABEL,
         STORE_OUTCOMES,
+        /** Waits for work that killed runs may have left to other threads. Only the front end knows that work, and limits the wait. */
+        AWAIT_LEFTOVERS,
         FREE_RESERVATION
     }
 
@@ -68,6 +70,7 @@ final class StopRules {
         }
         if (hasKilledRuns) {
             steps.add(CleanUp.STORE_OUTCOMES);
+            steps.add(CleanUp.AWAIT_LEFTOVERS);
         }
         steps.add(CleanUp.FREE_RESERVATION);
         return List.copyOf(steps);

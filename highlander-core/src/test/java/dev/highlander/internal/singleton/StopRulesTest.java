@@ -51,8 +51,8 @@ class StopRulesTest {
             # awaited | label | killed runs | steps
             false | false | false | [FREE_RESERVATION]
             false | true  | false | [REMOVE_LABEL, FREE_RESERVATION]
-            false | false | true  | [STORE_OUTCOMES, FREE_RESERVATION]
-            false | true  | true  | [REMOVE_LABEL, STORE_OUTCOMES, FREE_RESERVATION]
+            false | false | true  | [STORE_OUTCOMES, AWAIT_LEFTOVERS, FREE_RESERVATION]
+            false | true  | true  | [REMOVE_LABEL, STORE_OUTCOMES, AWAIT_LEFTOVERS, FREE_RESERVATION]
             true  | true  | true  | []
             """)
     void a_release_cleans_up_in_order_unless_it_is_awaited(

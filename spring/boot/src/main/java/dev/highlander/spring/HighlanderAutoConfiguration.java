@@ -22,6 +22,7 @@ import dev.highlander.spring.internal.locks.StageWatch;
 import dev.highlander.spring.internal.locks.SwitchedOffLocks;
 import dev.highlander.spring.internal.locks.WaitAdvice;
 import dev.highlander.spring.internal.messaging.Receivers;
+import dev.highlander.spring.internal.singleton.BusyExecutors;
 import dev.highlander.spring.internal.singleton.OtherContextCheck;
 import dev.highlander.spring.internal.singleton.RetryGuard;
 import dev.highlander.spring.internal.singleton.RunsLifecycle;
@@ -243,6 +244,12 @@ public class HighlanderAutoConfiguration {
         return new RunsLifecycle();
     }
 
+    /** Takes the locks only so that Spring closes them after this bean. */
+    @Bean(BusyExecutors.BEAN)
+    BusyExecutors highlanderBusyExecutors(ConfigurableListableBeanFactory beans, Locks locks) {
+        return new BusyExecutors(beans);
+    }
+
     /** Eager even with lazy initialization, because no bean depends on it. */
     @Bean(SingletonsLifecycle.BEAN)
     @Lazy(false)
@@ -251,6 +258,7 @@ public class HighlanderAutoConfiguration {
             Locks locks,
             LocksWatch watch,
             RunsLifecycle runs,
+            BusyExecutors executors,
             ConfigurableListableBeanFactory beans,
             HighlanderProperties properties,
             Environment environment) {
@@ -271,6 +279,7 @@ public class HighlanderAutoConfiguration {
                 watch,
                 properties.phase(),
                 hasPhase ? Optional.empty() : Optional.of(runs),
+                executors,
                 timeoutOfSpring,
                 new DeclaredProperties(environment).isOn("highlander.jobs.anew-each-term"),
                 locks.guarantee().lease().orElse(Lease.DEFAULT).length());
