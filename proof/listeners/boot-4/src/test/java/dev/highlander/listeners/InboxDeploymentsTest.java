@@ -205,10 +205,7 @@ class InboxDeploymentsTest {
         return Highlander.find(key).orElseThrow();
     }
 
-    /**
-     * A pool for each source. On virtual threads, polls overlap and wait for the rows of the poll that holds its item, until they have
-     * taken all connections. In a shared pool, a slower source would then never get its first item.
-     */
+    /** A pool for each source, so that none waits for the connections of another. */
     private static final class Databases {
         private final Map<String, DataSource> pools = new HashMap<>();
 

@@ -341,7 +341,7 @@ class PollerInSilenceTest {
                 .get();
     }
 
-    /** Each term polls at once, and only once, so that no polls overlap on virtual threads. */
+    /** Each term polls at once, and only once. */
     private static PollerSpec once() {
         return Pollers.fixedDelay(Duration.ofHours(1));
     }

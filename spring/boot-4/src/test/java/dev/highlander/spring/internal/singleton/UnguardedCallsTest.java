@@ -44,7 +44,7 @@ import org.springframework.context.event.EventListener;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
-import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 import org.springframework.transaction.event.TransactionalEventListener;
 
 /**
@@ -453,8 +453,8 @@ class UnguardedCallsTest {
     static class EagerBeanOfSpring {
         @Bean
         @ClusterSingleton("relay")
-        ThreadPoolTaskScheduler scheduler() {
-            return new ThreadPoolTaskScheduler();
+        ThreadPoolTaskExecutor executor() {
+            return new ThreadPoolTaskExecutor();
         }
     }
 
