@@ -13,6 +13,7 @@ import dev.highlander.internal.job.CommandRun;
 import dev.highlander.internal.job.record.Acknowledgement;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.record.KeyRecords;
+import dev.highlander.jdbc.JdbcSchema;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.JobStatus;
 import dev.highlander.job.JobTask;
@@ -204,6 +205,54 @@ class StartAndHistoryTest {
         assertThat(KeyRecords.read(store).orElseThrow().texts()).containsKey(id);
         ask(url, "forget", "billing", "--job", "invoices").has(0, "billing/invoices");
         assertThat(KeyRecords.read(store).orElseThrow().texts()).doesNotContainKey(id);
+    }
+
+    @Test
+    void a_request_that_meets_another_says_so_and_does_not_blame_the_store() throws Exception {
+        PostgresServer server = PostgresServer.shared(18);
+        String database = server.newDatabase();
+        String url = server.libpqUrl(database);
+        asksForRecords = true;
+        holder(url, job("invoices", run -> {}));
+        // The program's write changes no row, as if another request had come first.
+        execute(
+                server,
+                database,
+                "create function lose() returns trigger language plpgsql as 'begin return null; end'");
+        execute(
+                server,
+                database,
+                "create trigger lose before insert on highlander_jobs for each row execute function lose()");
+
+        Answer answer = ask(url, "start", "billing").has(1, "another request");
+
+        assertThat(answer.toString()).doesNotContain("could not store");
+    }
+
+    @Test
+    void status_names_a_read_only_database_but_not_a_read_only_role() throws Exception {
+        PostgresServer server = PostgresServer.shared(18);
+        String database = server.newDatabase();
+        String monitor = stranger(server, database);
+        execute(
+                server,
+                database,
+                JdbcSchema.sql("postgres") + "; grant select on all tables in schema public to of_" + database);
+        execute(server, database, "alter role of_" + database + " set default_transaction_read_only = on");
+        List<String> urls = List.of(
+                monitor,
+                "tables:jdbc:postgresql://127.0.0.1:" + server.port() + "/" + database + "?password=x&user=of_"
+                        + database);
+        for (String url : urls) {
+            assertThat(ask(url, "status").has(0, "").toString()).doesNotContain("refuses writes");
+        }
+
+        execute(server, database, "alter role of_" + database + " reset all");
+        execute(server, database, "alter database " + database + " set default_transaction_read_only = on");
+
+        for (String url : urls) {
+            ask(url, "status").has(0, "refuses writes", "default_transaction_read_only");
+        }
     }
 
     @Test

@@ -236,8 +236,9 @@ public final class Lifelines {
             ADVICE.log(
                     Level.INFO,
                     "node " + node
-                            + ": a start is delayed, because the previous holder has not confirmed that it stopped. With"
-                            + " listen=auto on all nodes, a killed process is replaced at once (Spring Boot:"
+                            + ": a start is delayed, because the previous holder has not confirmed that it stopped. If an outage was the"
+                            + " cause, there is nothing to do. If its process was killed, listen=auto on all nodes"
+                            + " avoids this wait (Spring Boot:"
                             + " highlander.listen=auto, command line: --listen auto).");
         }
     }

@@ -113,6 +113,24 @@ class AgentTablesTest extends Agents {
         assertThat(execute("select count(*) from public.highlander_outputs")).isEqualTo("0");
     }
 
+    /** A job that runs every 2 s is often a run ahead of its stored output. The revoked right makes that moment last. */
+    @Test
+    void logs_print_an_earlier_run_of_the_holder_while_the_latest_is_not_stored() throws Exception {
+        execute(String.join(";", PostgresLedger.jobRecords("public", List.of(role))));
+        execute(String.join(";", PostgresLedger.jobOutput("public", List.of(role))));
+        write("poll: {shell: 'mkdir DIR/p && echo first || echo second', schedule: '0 0 29 2 *'}");
+        Wrapper agent = agent("a");
+        startByHand("poll");
+        awaitHistory("poll", "succeeded");
+        eventually(() -> assertThat(logs(0, "poll", "b")).contains("first"));
+
+        execute("revoke insert, update on highlander_outputs from " + role);
+        startByHand("poll");
+        agent.awaitOut("second");
+
+        eventually(() -> assertThat(logs(0, "poll", "b")).contains("first", "A later run"));
+    }
+
     @Test
     void a_failure_without_a_copy_of_its_output_has_the_latest_output_until_the_next_run() throws Exception {
         execute("grant create on schema public to " + role);

@@ -27,7 +27,7 @@ public interface LeasedDirectory extends LastTerm.Source {
     }
 
     /** Says why the lock service refuses all writes, if it can tell that without changing a record. Blocks. */
-    default Optional<String> writeRefusal() {
+    default Optional<String> writeRefusal() throws InterruptedException {
         return Optional.empty();
     }
 

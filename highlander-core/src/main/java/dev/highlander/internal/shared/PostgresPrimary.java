@@ -27,6 +27,15 @@ public final class PostgresPrimary {
     /** The functions of {@link #OR_FAIL}. Everybody may execute them, unless an administrator has revoked that. */
     public static final List<String> FUNCTIONS = List.of("pg_is_in_recovery", "txid_current");
 
+    /**
+     * Returns a sentence if the server or the database is read-only by its setting, as some clouds arrange when the disk is full. The
+     * setting of a role or a session does not count, because a monitor may well have it.
+     */
+    public static final String WRITE_REFUSAL =
+            "select 'The database has default_transaction_read_only = on.' from pg_catalog.pg_settings"
+                    + " where name = 'default_transaction_read_only' and setting = 'on'"
+                    + " and source in ('configuration file', 'command line', 'global', 'database')";
+
     private PostgresPrimary() {}
 
     /** Returns {@code query} with both {@link #ROUTE} and {@link #OR_FAIL}. */

@@ -41,8 +41,8 @@ final class ProcessList {
     }
 
     /**
-     * Whether a process has ended, but nobody has reaped it. {@link ProcessHandle#isAlive} stays true for it, and for ever if it is an orphan
-     * and this JVM is the first process of a container. False on other systems than Linux.
+     * Whether a process has ended, but nobody has reaped it. {@link ProcessHandle#isAlive} stays true for it, and for ever if it is an
+     * orphan and this JVM is the first process of a container. False on other systems than Linux.
      */
     static boolean isZombie(ProcessHandle process) {
         try {

@@ -169,13 +169,13 @@ public final class NamespaceReader {
     private void askNodes() throws InterruptedException {
         snapshot = snapshot(snapshot.keys(), access.keys().roster());
         nodes = new LivingNodes(snapshot.living(), List.of(), Map.of());
-        if (access.storesAllRequests()
-                && snapshot.roster().connected().isPresent()
-                && nodes.living().isEmpty()) {
+        if (snapshot.roster().connected().isPresent() && nodes.living().isEmpty()) {
             if (access.keys() instanceof LeasedDirectory directory) {
                 add(Gap.Part.HEARTBEATS, directory.writeRefusal().stream().toList());
             }
-            return; // a question is a write, which must leave no trace in a mistyped database
+            if (access.storesAllRequests()) {
+                return; // a question is a write, which must leave no trace in a mistyped database
+            }
         }
         nodes = Requester.with(access, "", requester -> poll(requester, MAX_CALLS));
         if (!nodes.silent()

@@ -444,6 +444,12 @@ class VerdictTest {
         assertThat(running().deadAgent().verdict().concerns().get(0).remedy()).contains("forget --node b");
     }
 
+    /** Not every refusal can be found without a real write. */
+    @Test
+    void the_remedy_for_a_dead_holder_names_refused_writes_before_it_advises_to_forget() {
+        assertThat(ended(OPEN, 30).verdict().concerns().getFirst().remedy()).containsSubsequence("writes", "forget");
+    }
+
     @Test
     void a_dead_agent_stays_among_the_nodes() {
         assertThat(running().deadAgent().standby("c").verdict().nodes())

@@ -23,9 +23,10 @@ abstract class MySqlContract extends JdbcContract {
 
     @Override
     String url() {
-        // Without TLS, MySQL takes a password only by its public key.
+        // Without TLS, MySQL takes a password only by its public key. Some administrators demand a key in each update
+        // and delete.
         return server().url().replace("user=root", "user=" + USER + "&password=" + USER)
-                + "&allowPublicKeyRetrieval=true";
+                + "&allowPublicKeyRetrieval=true&sessionVariables=sql_safe_updates=1";
     }
 
     @Override

@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -267,17 +268,19 @@ public final class HighlanderEndpoint {
                 // The holder stays unknown. The report shows the condition of the lock service instead.
             }
         });
+        singletons.stream()
+                .filter(singleton -> singleton.term().isPresent() && watch.isReady())
+                .limit(MAX_QUESTIONS)
+                .forEach(singleton -> holders.putIfAbsent(
+                        singleton.key(),
+                        new Holder(locks.node().name(), Optional.empty(), OptionalLong.empty(), Optional.empty())));
         askForRest(holders, end);
         return holders;
     }
 
-    /** Asks holders for their token and the start of their term, because some lock services know only a holder's name. */
+    /** Asks holders for their address, their token and the start of their term, because some lock services know only a holder's name. */
     private void askForRest(Map<Key, Holder> holders, long end) {
-        List<Locator> asked = holders.entrySet().stream()
-                .filter(each -> each.getValue().token().isEmpty()
-                        || each.getValue().since().isEmpty())
-                .map(each -> highlander.locate(each.getKey()))
-                .toList();
+        List<Locator> asked = holders.keySet().stream().map(highlander::locate).toList();
         try {
             for (Locator locator : asked) {
                 locator.await(Location::isKnown, Duration.ofNanos(Math.max(0, end - System.nanoTime())))

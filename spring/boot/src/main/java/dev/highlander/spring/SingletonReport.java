@@ -48,7 +48,8 @@ public record SingletonReport(
      * The holder of a key.
      *
      * @param node the holder's name
-     * @param address the address that the holder connects from, if it is another instance and the address is known
+     * @param address the URL that the holder publishes, such as its {@code highlander.address}. Otherwise the address that another
+     *     instance connects from, if that is known
      * @param token the token of its term, if it is known
      * @param since when its term began, if that is known
      */

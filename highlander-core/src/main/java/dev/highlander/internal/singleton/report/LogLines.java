@@ -224,6 +224,7 @@ final class LogLines {
     static String settling(Duration left, boolean mayBeLonger) {
         return left.toMillis() == 0
                 ? "starting when the lock service has confirmed the key"
+                        + (mayBeLonger ? ", and any earlier copy or run has ended" : "")
                 : "starting in " + (mayBeLonger ? "at least " : "") + DurationText.of(left)
                         + ", because an earlier copy might still be running until then";
     }

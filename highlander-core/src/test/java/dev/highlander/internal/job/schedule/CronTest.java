@@ -112,6 +112,11 @@ class CronTest {
             assertRefused("0 0 " + days.replace(" ", " * "), "Only Spring and Quartz know L, W and #");
         }
         assertRefused("5/10 * * * *", "A step needs a range, so write 5-59/10.");
+        // Only a * follows real time when the clocks change, but in the field of a day it would change which days
+        // match.
+        assertRefused("30 0/1 * * *", "so write */1.");
+        assertRefused("0/5 2 * * *", "so write */5.");
+        assertRefused("0 0 1/2 * mon", "so write 1-31/2.");
         assertRefused("0 22-2 * * *", "A range must go from low to high, so write 22-23,0-2.");
         assertRefused("0 22-6/2 * * *", "so write 22-23/2,0-6/2.");
         assertRefused("50-20/7 * * * *", "so write 50-59/7,4-20/7.");

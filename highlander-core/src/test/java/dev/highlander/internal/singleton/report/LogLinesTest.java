@@ -18,4 +18,10 @@ class LogLinesTest {
                 .contains("if a run")
                 .endsWith("Not connected.");
     }
+
+    @Test
+    void a_start_without_a_settle_does_not_promise_too_much_if_a_run_may_have_reserved_the_key() {
+        assertThat(LogLines.settling(Duration.ZERO, true)).contains("run");
+        assertThat(LogLines.settling(Duration.ZERO, false)).doesNotContain("run");
+    }
 }

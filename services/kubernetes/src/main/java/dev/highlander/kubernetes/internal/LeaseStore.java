@@ -1,6 +1,7 @@
 package dev.highlander.kubernetes.internal;
 
 import dev.highlander.internal.shared.ReservingStore;
+import dev.highlander.internal.shared.WriteProbe;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.store.spi.Content;
 import dev.highlander.store.spi.Item;
@@ -11,12 +12,13 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Keeps each record in a Lease. */
-final class LeaseStore implements Store, ReservingStore {
+final class LeaseStore implements Store, ReservingStore, WriteProbe {
     /** One silent watch is normal after a restore, and the next list cures it. */
     private static final int MAX_SILENT_WATCHES = 2;
 
@@ -61,6 +63,14 @@ final class LeaseStore implements Store, ReservingStore {
         // No view shows a Lease without the label: one of another elector, or one that was edited.
         label(shelf, name, deadline);
         return Optional.empty();
+    }
+
+    /** A dry run passes the webhooks, policies and quotas, but does not reach etcd. */
+    @Override
+    public Optional<String> writeRefusal() {
+        Object life = Leases.creation(LOCKS, LIFE + "probe", new Content("probe", 0, 0, 1, Map.of()));
+        return Problems.writeRefusal(
+                api.send("POST", leases + "?dryRun=All", ApiClient.JSON, life, api.deadline()), config);
     }
 
     private void label(String shelf, String name, long deadline) {

@@ -5,6 +5,7 @@ import dev.highlander.store.spi.StoreException;
 import dev.highlander.time.DurationText;
 import java.security.cert.CertificateException;
 import java.time.Duration;
+import java.util.Optional;
 
 /** Explains failed requests, each with its remedy. The guide lists the codes. */
 final class Problems {
@@ -59,6 +60,18 @@ final class Problems {
                         "The server at " + config.server() + " answers " + reply
                                 + ", which is not an answer of Kubernetes.",
                         "Correct the address in the URL, or the proxy in front of the API server.");
+    }
+
+    /** Returns the answer to a creation if other users would get it too. A webhook that is down causes the status 500. */
+    static Optional<String> writeRefusal(Reply reply, ApiServerConfig config) {
+        if (reply.isSuccess()
+                || reply.isConflict()
+                || !reply.body().text("kind").equals("Status")) {
+            return Optional.empty();
+        }
+        Problem problem = of(reply, "create", config).problem();
+        return Optional.of(problem.what())
+                .filter(_ -> reply.status() == 500 || problem.code().equals(REJECTED));
     }
 
     static StoreException whileStarting(Problem refusal) {

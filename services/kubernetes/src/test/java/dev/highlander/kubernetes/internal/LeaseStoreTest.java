@@ -2,13 +2,17 @@ package dev.highlander.kubernetes.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.highlander.embedded.KubernetesProxy;
 import dev.highlander.embedded.KubernetesServer.Tenant;
+import dev.highlander.embedded.Ports;
+import dev.highlander.internal.shared.WriteProbe;
 import dev.highlander.store.spi.Content;
 import dev.highlander.store.spi.Item;
 import dev.highlander.store.spi.Store;
 import dev.highlander.store.spi.StoreException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -18,14 +22,40 @@ class LeaseStoreTest extends Scene {
     private static final String SHELF = "shelf";
 
     private final Tenant tenant = server.newTenant();
-    private final Store store = closing(new LeaseStore(
-            new ApiServerConfig(
-                    server.address(),
-                    tenant.namespace(),
-                    Optional.of(tenant.tokenFile()),
-                    Optional.of(server.caFile())),
-            TIMEOUT));
+    private final Store store = storeOf(tenant);
     private final Item first = store.create(SHELF, "record", content(1)).orElseThrow();
+
+    private Store storeOf(Tenant user) {
+        return closing(new LeaseStore(
+                new ApiServerConfig(
+                        server.address(),
+                        user.namespace(),
+                        Optional.of(user.tokenFile()),
+                        Optional.of(server.caFile())),
+                TIMEOUT));
+    }
+
+    @Test
+    void a_probe_leaves_no_lease_and_finds_a_webhook_that_is_down_but_not_its_own_lack_of_rights() {
+        WriteProbe probe = (WriteProbe) store;
+        assertThat(probe.writeRefusal()).isEmpty();
+        assertThat(store.list(Store.LOCKS)).isEmpty();
+        assertThat(((WriteProbe) storeOf(server.newTenant(List.of("list")))).writeRefusal())
+                .isEmpty();
+
+        server.create("/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations", """
+                {"metadata":{"name":"%s"},"webhooks":[{"name":"check.policy.example","admissionReviewVersions":["v1"],
+                 "sideEffects":"None","clientConfig":{"url":"https://127.0.0.1:%s/"},
+                 "namespaceSelector":{"matchLabels":{"kubernetes.io/metadata.name":"%s"}},
+                 "rules":[{"apiGroups":["coordination.k8s.io"],"apiVersions":["v1"],
+                           "operations":["CREATE","UPDATE"],"resources":["leases"]}]}]}
+                """.formatted(
+                        tenant.namespace(), Ports.take(), tenant.namespace()));
+
+        await().atMost(TIMEOUT)
+                .untilAsserted(
+                        () -> assertThat(probe.writeRefusal()).get().asString().contains("check.policy.example"));
+    }
 
     private static Content content(long written) {
         return new Content("holder", 5, written, 3, Map.of("text", "\"quoted\" \\ ä 😀\n\u2028<&>"));

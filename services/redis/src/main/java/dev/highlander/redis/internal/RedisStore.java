@@ -3,6 +3,7 @@ package dev.highlander.redis.internal;
 import dev.highlander.internal.shared.ComparingStore;
 import dev.highlander.internal.shared.ReservingStore;
 import dev.highlander.internal.shared.VolatileStore;
+import dev.highlander.internal.shared.WriteProbe;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Namespace;
 import dev.highlander.spi.OutputStore;
@@ -23,7 +24,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import redis.clients.jedis.exceptions.JedisException;
 
 /** Records in hashes of Redis. A view reads only what has changed, when a write has published a {@linkplain HeartbeatFeed hint}. */
-final class RedisStore implements Store, ReservingStore, ComparingStore, VolatileStore {
+final class RedisStore implements Store, ReservingStore, ComparingStore, VolatileStore, WriteProbe {
     /** A node has one life at a time. The reserve is for late writes of earlier ones. */
     private static final int REMEMBERED_LIVES = 64;
     /** A script blocks all clients of the server. A batch of this size takes a few milliseconds, and has about 130 kB. */

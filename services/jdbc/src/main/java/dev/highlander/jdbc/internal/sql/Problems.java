@@ -331,7 +331,8 @@ public final class Problems {
                 "This node's lease of " + DurationText.of(lease) + " is longer than the tables allow, which is "
                         + DurationText.of(longest) + ".",
                 "Execute \"update " + (schema == null ? "" : schema + ".") + "highlander_server set longest_lease_ms = "
-                        + lease.toMillis() + "\" while all nodes are stopped, or give this node a shorter lease.");
+                        + lease.toMillis()
+                        + " where id = 1\" while all nodes are stopped, or give this node a shorter lease.");
     }
 
     public static Problem firstWait(Duration wait, Server server, boolean rowsAreLost, boolean isPortable) {

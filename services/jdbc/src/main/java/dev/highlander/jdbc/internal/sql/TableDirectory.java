@@ -6,6 +6,7 @@ import dev.highlander.internal.access.KeptConnection;
 import dev.highlander.internal.access.LastTerm;
 import dev.highlander.internal.access.LastTerm.End;
 import dev.highlander.internal.access.LeasedDirectory;
+import dev.highlander.internal.shared.PostgresPrimary;
 import dev.highlander.jdbc.internal.connection.Connector;
 import dev.highlander.jdbc.internal.connection.DataSourceConnector;
 import dev.highlander.jdbc.internal.connection.LogIns;
@@ -176,6 +177,11 @@ public final class TableDirectory {
             }
 
             @Override
+            public Optional<String> writeRefusal() throws InterruptedException {
+                return ask(connection -> readOnly(on(connection)));
+            }
+
+            @Override
             public Optional<List<LastTerm>> lastTerms() throws InterruptedException {
                 return Optional.of(ask(connection -> claimed(on(connection), namespace)).stream()
                         .filter(term -> term.token() > 0)
@@ -275,6 +281,20 @@ public final class TableDirectory {
             return connection.isValid(CHECK_SECONDS);
         } catch (SQLException | RuntimeException e) {
             return false;
+        }
+    }
+
+    /** Asks for the server's settings, because a write could also fail for this user alone. */
+    private Optional<String> readOnly(Statements statements) throws SQLException {
+        if (statements.dialect() == Dialect.POSTGRES) {
+            return statements.tryToQuery(Sql.of(PostgresPrimary.WRITE_REFUSAL), row -> row.getString(1)).stream()
+                    .findFirst();
+        }
+        try {
+            var _ = Admission.checkRole(statements, connector.where());
+            return Optional.empty();
+        } catch (RefusedException e) {
+            return Optional.of(e.problem().what());
         }
     }
 

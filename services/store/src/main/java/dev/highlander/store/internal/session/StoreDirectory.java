@@ -2,7 +2,7 @@ package dev.highlander.store.internal.session;
 
 import dev.highlander.internal.access.LastTerm;
 import dev.highlander.internal.access.LeasedDirectory;
-import dev.highlander.internal.shared.VolatileStore;
+import dev.highlander.internal.shared.WriteProbe;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory;
@@ -110,7 +110,7 @@ public final class StoreDirectory implements KeyDirectory, LeasedDirectory {
 
     @Override
     public Optional<String> writeRefusal() {
-        return store.ask(open -> open instanceof VolatileStore server ? server.writeRefusal() : Optional.empty());
+        return store.ask(open -> open instanceof WriteProbe server ? server.writeRefusal() : Optional.empty());
     }
 
     @Override

@@ -70,6 +70,20 @@ class ActuatorTest {
     }
 
     @Test
+    void the_endpoint_shows_the_address_that_the_holder_publishes() {
+        boot().withPropertyValues("highlander.address=http://10.0.0.5:8080").run(context -> {
+            awaitRunning(context, "here");
+            HighlanderEndpoint endpoint = context.getBean(HighlanderEndpoint.class);
+
+            await().atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() -> assertThat(endpoint.overview().singletons())
+                            .filteredOn(report -> report.key().equals("here"))
+                            .extracting("holder.address")
+                            .containsExactly("http://10.0.0.5:8080"));
+        });
+    }
+
+    @Test
     void neither_the_endpoint_nor_the_health_shows_the_message_of_an_exception() {
         boot().withBean(Refused.class).run(context -> {
             HighlanderEndpoint endpoint = context.getBean(HighlanderEndpoint.class);

@@ -33,7 +33,9 @@ class PlainTestContextTest {
             ApplicationContext application = test.getApplicationContext();
 
             assertThat(application.getBean(Ran.class).next()).isEqualTo("relay began");
-            assertThat(log.awaits("This is a test")).contains("Postgres", "@AutoConfigureFakeLocks");
+            assertThat(log.awaits("This is a test"))
+                    .contains("@AutoConfigureFakeLocks")
+                    .doesNotContainIgnoringCase("Postgres");
             assertThat(application.getBean(Locks.class)).isInstanceOf(LocalLocks.class);
             locks = ((LocalLocks) application.getBean(Locks.class)).directory();
             assertThat(locks).isDirectory();
