@@ -50,6 +50,45 @@ class DefaultFenceTest extends FenceFixture {
     }
 
     @Test
+    void a_rollback_to_a_savepoint_from_before_the_mark_keeps_the_transaction_fenced() throws Exception {
+        assertTakesOver(
+                url, false, true, IsolatedHolder.SET_SAVEPOINT, BILL, IsolatedHolder.ROLL_BACK_TO_SAVEPOINT, BILL);
+        assertTakesOver(newDatabase(), false, false, "savepoint a", BILL, "rollback to a", BILL);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"savepoint a", "listen orders", "notify orders"})
+    void a_mark_takes_no_snapshot_before_the_first_query(String leading) throws Exception {
+        Connection connection = next.begin(tied(url), "set transaction isolation level repeatable read", leading);
+
+        judge.update(BILL);
+
+        assertThat(ask(connection, "select bills from orders")).isEqualTo("1");
+    }
+
+    /** The last text gives the session its marks before it changes the role. */
+    @ParameterizedTest
+    @ValueSource(strings = {"set local role %s", "set role %s; commit", "commit; set role %s"})
+    void a_role_that_may_take_no_mark_fails_no_work(String change) throws Exception {
+        String role = "tenant_" + Integer.toHexString(change.hashCode());
+        judge.execute(
+                "create role " + role + "; grant all on orders to " + role + "; revoke all on function"
+                        + " pg_advisory_xact_lock_shared(bigint), pg_advisory_lock_shared(bigint), pg_advisory_unlock_shared(bigint) from public");
+        HikariDataSource pool = pool(url);
+        pool.setMaximumPoolSize(1);
+        Connection connection = next.begin(TermDataSource.of(pool));
+        connection.setAutoCommit(change.startsWith("commit"));
+        connection.createStatement().execute(change.formatted(role));
+
+        String session = ask(connection, BILL + " returning current_user || pg_backend_pid()");
+        connection.setAutoCommit(true);
+        connection.close();
+
+        assertThat(bills()).isOne();
+        assertThat(session).isEqualTo(role + ask(transaction(pool), "select pg_backend_pid()"));
+    }
+
+    @Test
     void a_long_write_in_autocommit_mode_is_ended() throws Exception {
         DataSource pool = tied(url);
         Future<Integer> write = inBackground(

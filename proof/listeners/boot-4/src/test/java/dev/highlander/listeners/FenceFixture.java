@@ -19,6 +19,7 @@ import dev.highlander.lock.Lease;
 import dev.highlander.lock.Subscription;
 import dev.highlander.testkit.FakeLocks;
 import dev.highlander.time.Time;
+import java.net.URI;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -175,6 +176,26 @@ abstract class FenceFixture {
 
         assertThatThrownBy(left::commit).isInstanceOf(SQLException.class);
         assertThat(bills()).isOne();
+    }
+
+    /** The earlier holder executes {@code statements}, which must bill once, and aborts its connection in a network cut. */
+    void assertTakesOver(String at, boolean isStrict, boolean oldRunsRelease, String... statements) throws Exception {
+        SilentProxy wire = wire(URI.create(at.substring("jdbc:".length())).getPort());
+        IsolatedHolder earlier =
+                IsolatedHolder.start(at.replace(":" + wire.target(), ":" + wire.port()), isStrict, oldRunsRelease);
+        opened.push(earlier);
+        opened.push(() -> wire.reset(true));
+        earlier.begin(statements);
+        wire.silence(true, true);
+        earlier.loseKey();
+
+        IsolatedHolder later = IsolatedHolder.start(at, isStrict, !oldRunsRelease);
+        opened.push(later);
+        later.begin(BILL, "commit");
+
+        assertThat(new JdbcTemplate(new DriverManagerDataSource(at))
+                        .queryForObject("select bills from orders", Integer.class))
+                .isOne();
     }
 
     /** A wait for a row fails in the end, so that a missing fence fails a test instead of hanging it. */

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -73,6 +74,33 @@ class FenceInBootTest extends FenceFixture {
         successor().begin(tied(url), BILL).commit();
 
         assertThat(ask(request, "select pg_backend_pid()")).isEqualTo(session);
+    }
+
+    /** Each of these leaves a transaction on an idle session. The test takes the place of the pool's timer for the keep-alive. */
+    @ParameterizedTest
+    @ValueSource(strings = {"connection-test-query=select 1", "schema=public", "pool-name=plain"})
+    void a_successor_spares_an_idle_session_of_a_pool_without_auto_commit(String setting) throws Exception {
+        ConfigurableApplicationContext application = start(
+                url, List.of(), "spring.datasource.hikari.auto-commit=false", "spring.datasource.hikari." + setting);
+        Connection idle = inTerm(termOf(application), () -> {
+            try (Connection connection = transaction(application.getBean(DataSource.class), BILL)) {
+                connection.commit();
+                if (setting.startsWith("schema")) {
+                    connection.setSchema("pg_catalog");
+                    connection.commit();
+                } else if (setting.startsWith("pool-name")) {
+                    connection.getSchema();
+                }
+                return connection.unwrap(Connection.class);
+            }
+        });
+        if (setting.startsWith("connection-test-query")) {
+            ask(idle, "select 1");
+        }
+
+        successor().begin(tied(url), BILL).commit();
+
+        assertThat(idle.isValid(60)).isTrue();
     }
 
     @Test

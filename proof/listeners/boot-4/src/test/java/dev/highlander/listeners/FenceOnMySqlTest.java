@@ -85,6 +85,78 @@ class FenceOnMySqlTest extends FenceFixture {
         assertThat(billsIn(at)).isOne();
     }
 
+    /** With {@code -Ddrills.released}, one of the two holders runs the previous release. */
+    @ParameterizedTest
+    @CsvSource({"MYSQL, true, true", "MYSQL, false, false", "MARIADB, true, false", "MARIADB, false, true"})
+    void a_successor_with_classes_of_its_own_takes_over(Make make, boolean isStrict, boolean oldRunsRelease)
+            throws Exception {
+        assertTakesOver(newDatabase(make), isStrict, oldRunsRelease, BILL);
+    }
+
+    /** A session with a named lock would get error 1213 during a change of tables. */
+    @ParameterizedTest
+    @CsvSource({"MYSQL, production", "MARIADB, production", "MARIADB, ''"})
+    void neither_a_read_nor_the_next_borrower_has_a_named_lock(Make make, String identity) throws Exception {
+        HikariDataSource pool = pool(newDatabase(make));
+        pool.setMaximumPoolSize(1);
+        JdbcTemplate work = new JdbcTemplate(TermDataSource.of(pool));
+        Holder holder = new Holder("shop", "billing", identity);
+        String count = "select release_all_locks()";
+
+        assertThat(holder.asLoop(() -> work.queryForObject(count, Integer.class)))
+                .isZero();
+        holder.asLoop(() -> work.update(BILL));
+        assertThat(new JdbcTemplate(pool).queryForObject(count, Integer.class)).isZero();
+    }
+
+    @Test
+    void the_marks_leave_the_primary_although_the_work_ends_on_a_replica() throws Exception {
+        HikariDataSource pool = pool(newDatabase(Make.MARIADB).replaceFirst("//([^/]+)", "replication://$1,$1"));
+        pool.setMaximumPoolSize(1);
+        try (Connection connection = next.begin(TermDataSource.of(pool), BILL)) {
+            connection.commit();
+            connection.setReadOnly(true);
+            ask(connection, "select bills from orders");
+        }
+
+        assertThat(ask(transaction(pool), "select release_all_locks()")).isEqualTo("0");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void without_an_identity_a_term_still_ends_the_session_of_its_own_lost_connection(Make make) throws Exception {
+        String at = newDatabase(make);
+        Holder alone = new Holder("shop", "billing", "");
+        SilentProxy wire = wire(SERVERS.get(make).port());
+        Connection lost = alone.begin(tied(at.replace(":" + wire.target(), ":" + wire.port())), BILL);
+
+        wire.reset(false);
+        assertThatThrownBy(() -> ask(lost, "select 1")).isInstanceOf(SQLException.class);
+        alone.begin(tied(at), BILL).commit();
+
+        assertThat(billsIn(at)).isOne();
+    }
+
+    /** A reset is lost in a network cut, and nothing else would end a session without a link. */
+    @Test
+    void the_aborted_commit_of_an_unmarked_transaction_closes_the_socket_as_usual() throws Exception {
+        DeafRelay relay = relayTo(newDatabase(Make.MARIADB));
+        Connection report = old.begin(tied(relay.url()));
+        report.setReadOnly(true);
+        ask(report, "select bills from orders");
+
+        relay.dropNextRequest();
+        Future<Boolean> call = inBackground(() -> {
+            report.commit();
+            return true;
+        });
+        relay.awaitDroppedRequest();
+        old.locks.lose(old.term.key(), Loss.CONFLICT);
+
+        assertThatThrownBy(() -> call.get(2, TimeUnit.MINUTES)).hasCauseInstanceOf(SQLException.class);
+        assertThat(relay.awaitClose()).isEqualTo(DeafRelay.Close.ORDINARY);
+    }
+
     @ParameterizedTest
     @EnumSource
     void a_long_write_in_autocommit_mode_is_ended(Make make) throws Exception {

@@ -378,7 +378,7 @@ class FenceTest extends FenceFixture {
         Savepoint first = connection.setSavepoint();
         assertThatThrownBy(() -> ask(connection, "select 1 / 0")).isInstanceOf(SQLException.class);
         connection.rollback(first);
-        assertThat(ask(unseen, MARKS)).isEqualTo("4");
+        assertThat(ask(connection, MARKS)).isEqualTo("4");
 
         for (Connection commits : List.of(connection, unseen)) {
             commits.commit();

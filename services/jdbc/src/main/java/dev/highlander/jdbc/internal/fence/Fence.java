@@ -25,6 +25,8 @@ public final class Fence {
     private static final Pattern QUERY =
             Pattern.compile("(?is)(?:[\\s(]++|--[^\\n]*+|/\\*.*?\\*/)*+(?:select|show)\\b");
 
+    private static final Pattern ROLLBACK = Pattern.compile("(?i)\\brollback\\b");
+
     public interface Check {
         /** Throws if a successor may have started, or if the connection is cut. */
         void ensureNoSuccessor() throws SQLException;
@@ -34,6 +36,8 @@ public final class Fence {
         STATEMENT,
         /** In autocommit mode too, a batch can hold rows while it is being sent. */
         BATCH,
+        SAVEPOINT,
+        ROLLBACK_TO_SAVEPOINT,
         COMMIT,
         ROLLBACK,
         OTHER
@@ -77,6 +81,11 @@ public final class Fence {
     private volatile @Nullable Session transaction;
 
     private volatile boolean transactionHasMarks;
+
+    /** Whether those marks may follow a savepoint, so that a rollback to it drops them. */
+    private volatile boolean marksFollowSavepoint;
+
+    private volatile boolean mayHaveLostMarks;
     private volatile boolean isActive;
     private volatile boolean hasConnected;
     private volatile boolean isRemovingMarks;
@@ -149,7 +158,7 @@ public final class Fence {
         if (isActive && isIdle(pooled)) {
             clear(pooled);
             if (keepsMarks && lacksSessionMarks(pooled)) {
-                pooled.marks.mark(pooled.driver, marks);
+                markSession(pooled);
             }
         }
         if (!pooled.marks.has(marks)) {
@@ -174,11 +183,19 @@ public final class Fence {
                 }
                 return NO_RESET;
             }
-            if (call == Call.STATEMENT || call == Call.BATCH) {
-                return beforeStatement(sql, call == Call.BATCH);
+            Subscription reset = switch (call) {
+                case STATEMENT, BATCH -> beforeStatement(sql, call == Call.BATCH);
+                case SAVEPOINT -> beforeStatement("savepoint", false);
+                case COMMIT -> hasConnected || wasUnwrapped ? beforeCommit() : NO_RESET;
+                case ROLLBACK, ROLLBACK_TO_SAVEPOINT, OTHER -> NO_RESET;
+            };
+            if (call == Call.COMMIT || call == Call.ROLLBACK) {
+                transaction = null;
+            } else if (marksFollowSavepoint
+                    && (call == Call.ROLLBACK_TO_SAVEPOINT
+                            || ROLLBACK.matcher(sql).find())) {
+                mayHaveLostMarks = true;
             }
-            Subscription reset = call == Call.COMMIT && (hasConnected || wasUnwrapped) ? beforeCommit() : NO_RESET;
-            transaction = null;
             return reset;
         } finally {
             lock.unlock();
@@ -197,7 +214,7 @@ public final class Fence {
         }
         // A single statement of this kind ends by itself, so it leaves nothing that would have to be found.
         boolean endsByItself = !isBatch && session.marks instanceof PostgresMarks && isIdle(session);
-        return endsByItself || (session.marks.isOwn && canEndLater(session)) ? arm(session) : NO_RESET;
+        return endsByItself || (session.marks.isOwn && canFindLater(session)) ? arm(session) : NO_RESET;
     }
 
     /** A transaction is still unmarked if it has written only by {@code COPY}, for example. */
@@ -213,7 +230,7 @@ public final class Fence {
             return NO_RESET;
         }
         check.ensureNoSuccessor();
-        return canEndLater(session) ? arm(session) : NO_RESET;
+        return canFindLater(session) ? arm(session) : NO_RESET;
     }
 
     /** Clears and marks as far as {@code sql} needs that, and returns whether the fence covers the session. */
@@ -224,10 +241,13 @@ public final class Fence {
             transaction = null;
         } else if (state == TransactionState.FAILED) {
             return false;
-        } else if (session.equals(transaction)) {
+        } else if (session.equals(transaction) && !mayHaveLostMarks) {
             return true;
         }
-        boolean mustLead = session.marks instanceof PostgresMarks && LeadingSql.mustPrecedeQueries(sql);
+        // The Postgres driver may also be in that mode inside a transaction of JTA.
+        boolean isAutoCommit = state == TransactionState.IDLE && session.driver.getAutoCommit();
+        boolean mustLead =
+                !isAutoCommit && session.marks instanceof PostgresMarks && LeadingSql.mustPrecedeQueries(sql);
         boolean mayQuery = state == TransactionState.IDLE || !mustLead;
         if (mayQuery) {
             clear(session);
@@ -235,25 +255,32 @@ public final class Fence {
         if (!session.marks.isFenced(marks.isStrict())) {
             return false;
         }
-        // The Postgres driver may also be in that mode inside a transaction of JTA.
-        boolean isAutoCommit = session.driver.getAutoCommit() && state == TransactionState.IDLE;
         // A read-only transaction locks no rows. A mark would move it from a replica to the primary, or stay on that
         // replica.
         boolean needsMarks = isAutoCommit || marks.isStrict() || !session.marks.isKnownToBeReadOnly(session.driver);
         if (needsMarks && mayQuery && lacksSessionMarks(session) && needsSessionMarks(session, isAutoCommit, sql)) {
             check.ensureNoSuccessor(); // not for safety: a woken process has no time to wait for the server
-            session.marks.mark(session.driver, marks);
+            markSession(session);
         }
         if (!isAutoCommit && !mustLead) {
-            if (session.marks instanceof PostgresMarks postgres) {
+            transactionHasMarks = false;
+            if (needsMarks && session.marks instanceof PostgresMarks postgres) {
                 check.ensureNoSuccessor();
-                transactionHasMarks = needsMarks
-                        && postgres.markTransaction(
-                                session.driver, marks, session.equals(pooled) && postgres.has(marks));
+                boolean sessionHasMarks = session.equals(pooled) && postgres.has(marks);
+                postgres.attempt(
+                        session.driver,
+                        marks.isStrict(),
+                        () -> transactionHasMarks = postgres.markTransaction(session.driver, marks, sessionHasMarks));
             }
+            marksFollowSavepoint = transactionHasMarks && state == TransactionState.OPEN;
+            mayHaveLostMarks = false;
             transaction = session;
         }
-        return true;
+        return session.marks.isFenced(marks.isStrict());
+    }
+
+    private void markSession(Session session) throws SQLException {
+        session.marks.attempt(session.driver, marks.isStrict(), () -> session.marks.mark(session.driver, marks));
     }
 
     private void clear(Session session) throws SQLException {
@@ -268,12 +295,12 @@ public final class Fence {
         }
     }
 
-    private boolean lacksSessionMarks(Session session) {
-        return session.equals(pooled)
-                && marks.ofWork().isPresent()
+    private boolean lacksSessionMarks(Session session) throws SQLException {
+        return !session.marks.has(marks)
+                && session.equals(pooled)
                 && session.marks.isOwn
                 && session.marks.isFenced(marks.isStrict())
-                && !session.marks.has(marks);
+                && session.marks.canUse(session.driver, marks);
     }
 
     /** Marks that have to be removed cost two round trips, so a read gets none, and a transaction on Postgres gets its own. */
@@ -285,6 +312,10 @@ public final class Fence {
     }
 
     /** A reset is lost in a network cut, whereas an ordinary close is sent again. So it would leave rows locked unless this node follows up. */
+    private boolean canFindLater(Session session) {
+        return canEndLater(session) && session.marks.hasLink();
+    }
+
     private boolean canEndLater(Session session) {
         return origin.lendsToAnyThread && session.marks.mayEndOwn;
     }
@@ -304,7 +335,22 @@ public final class Fence {
 
     /** Whether {@link #finish} will wait for the server. */
     public boolean hasMarksToRemove() {
-        return !isFinished && !keepsMarks && pooled != null && pooled.marks.isMarked();
+        return !isFinished
+                && pooled != null
+                && pooled.marks.isMarked()
+                && (!keepsMarks || hasUnseenTransaction(pooled));
+    }
+
+    /**
+     * A pool rolls back only what a statement has begun, and not what {@code getSchema} has, for example. With marks, that transaction would
+     * look like unfinished work for as long as the session waits in the pool.
+     */
+    private boolean hasUnseenTransaction(Session session) {
+        try {
+            return transaction == null && !isIdle(session);
+        } catch (SQLException e) {
+            return true;
+        }
     }
 
     /**

@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
 final class LeadingSql {
     private static final String GAP = "(?:\\s++|--[^\\n]*+|/\\*.*?\\*/)*+";
 
-    private static final Pattern WITHOUT_SNAPSHOT =
-            Pattern.compile("(?is)" + GAP + "(set|reset|show|lock|begin|start)\\b");
+    private static final Pattern WITHOUT_SNAPSHOT = Pattern.compile("(?is)" + GAP
+            + "(set|reset|show|lock|begin|start|savepoint|release|rollback|listen|unlisten|notify|checkpoint)\\b");
 
     private static final Pattern NEEDS_TO_BE_FIRST = Pattern.compile("(?i)\\b(transaction|isolation|lock\\b)");
 

@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 abstract sealed class SessionMarks permits PostgresMarks, MySqlMarks {
     private static final Map<Connection, SessionMarks> ALL = Collections.synchronizedMap(new WeakHashMap<>());
 
-    /** A lost connection, a rollback, a lack of resources, and a cancel or a timeout on Postgres and on MySQL. */
-    private static final Pattern TEMPORARY_STATE = Pattern.compile("(08|40|53|57|70).*");
+    /** A lost connection, a rollback, a lack of resources, a cancel or a timeout, and Connector/J's own refusal of a busy connection. */
+    private static final Pattern TEMPORARY_STATE = Pattern.compile("(08|40|53|57|70|S1).*");
 
     enum Support {
         UNKNOWN,
@@ -46,7 +46,7 @@ abstract sealed class SessionMarks permits PostgresMarks, MySqlMarks {
      * A session that has to end.
      *
      * @param id 0 for a prepared transaction, which has no session
-     * @param condition SQL that stays true for as long as the session does what it did when it was listed
+     * @param condition SQL that stays true for as long as the session does what it did when it was listed. MySQL gets a constant
      * @param isAbandoned whether this process has closed its connection. Otherwise it is that of an earlier term
      */
     record Leftover(long id, String condition, boolean isAbandoned, boolean isBehindPgpool) {}
@@ -70,7 +70,7 @@ abstract sealed class SessionMarks permits PostgresMarks, MySqlMarks {
 
     volatile Support support = Support.UNKNOWN;
 
-    /** Whether the connection keeps one session, which then always has the link. A pooler may choose another for each transaction. */
+    /** Whether the connection keeps one session. A pooler may choose another for each transaction. */
     volatile boolean isOwn;
 
     /** Whether this login may list and end its own sessions. */
@@ -101,7 +101,13 @@ abstract sealed class SessionMarks permits PostgresMarks, MySqlMarks {
         return ALL.get(driver);
     }
 
-    /** Sets the link and finds out about the session. It throws if the server refuses a statement. */
+    static List<SessionMarks> all() {
+        synchronized (ALL) {
+            return new ArrayList<>(ALL.values());
+        }
+    }
+
+    /** Finds out about the session, and on Postgres sets its link. It throws if the server refuses a statement. */
     abstract void probe(Connection driver) throws SQLException;
 
     /** Whether the {@code refusal} of the probe means that the server has no such locks at all. */
@@ -112,7 +118,13 @@ abstract sealed class SessionMarks permits PostgresMarks, MySqlMarks {
     /** This sends nothing. */
     abstract boolean isKnownToBeReadOnly(Connection driver) throws SQLException;
 
-    /** Gives the session the marks {@code to} instead of {@code from}, in one round trip. */
+    /** Whether the present session has any use for {@code marks} that outlast a transaction. This sends nothing. */
+    abstract boolean canUse(Connection driver, Marks marks) throws SQLException;
+
+    /** Whether this process could find the session of a fenced transaction if it lost the connection now. */
+    abstract boolean hasLink();
+
+    /** Gives the session the marks {@code to} instead of {@code from}. The key's mark comes last, so a refusal never leaves it set. */
     abstract void change(Connection driver, @Nullable Marks from, @Nullable Marks to) throws SQLException;
 
     /**
@@ -156,7 +168,7 @@ abstract sealed class SessionMarks permits PostgresMarks, MySqlMarks {
         try {
             statements.execute();
         } catch (SQLException e) {
-            if (isStrict || driver.isClosed() || isTemporary(e)) {
+            if (isStrict || !isRefusal(driver, e)) {
                 throw e;
             }
             refuse(Support.REFUSED, e);
@@ -166,6 +178,10 @@ abstract sealed class SessionMarks permits PostgresMarks, MySqlMarks {
     private void refuse(Support why, SQLException refusal) {
         support = why;
         LoanLog.LOG.log(Level.DEBUG, "The server refuses a statement of the fence.", refusal);
+    }
+
+    static boolean isRefusal(Connection driver, SQLException failure) throws SQLException {
+        return !driver.isClosed() && !isTemporary(failure);
     }
 
     private static boolean isTemporary(SQLException failure) {
@@ -180,14 +196,17 @@ abstract sealed class SessionMarks permits PostgresMarks, MySqlMarks {
         return marks.equals(held);
     }
 
-    /** After a failure nobody knows which marks the session has, so the connection is closed then. */
+    /** After another failure than the refusal of a first mark, nobody knows which marks the session has, so the connection is closed. */
     final void mark(Connection driver, @Nullable Marks marks) throws SQLException {
+        Marks before = held;
         try {
-            change(driver, held, marks);
+            change(driver, before, marks);
             held = marks;
         } catch (SQLException | RuntimeException e) {
             held = null;
-            Abort.closeQuietly(driver);
+            if (before != null || !(e instanceof SQLException failure && isRefusal(driver, failure))) {
+                Abort.closeQuietly(driver);
+            }
             throw e;
         }
     }

@@ -92,12 +92,12 @@ final class JdbcMethod {
             return endsBatch ? Fence.Call.BATCH : Fence.Call.STATEMENT;
         }
         return switch (name) {
-            // The driver makes the statement for a row of a result set. A rollback to a savepoint would drop a later
-            // mark.
-            case "insertRow", "updateRow", "deleteRow", "setSavepoint" -> Fence.Call.STATEMENT;
+            // The driver makes the statement for a row of a result set.
+            case "insertRow", "updateRow", "deleteRow" -> Fence.Call.STATEMENT;
+            case "setSavepoint" -> Fence.Call.SAVEPOINT;
             case "commit" -> Fence.Call.COMMIT;
             case "setAutoCommit" -> Boolean.TRUE.equals(subject) ? Fence.Call.COMMIT : Fence.Call.OTHER;
-            case "rollback" -> subject == null ? Fence.Call.ROLLBACK : Fence.Call.OTHER;
+            case "rollback" -> subject == null ? Fence.Call.ROLLBACK : Fence.Call.ROLLBACK_TO_SAVEPOINT;
             default -> Fence.Call.OTHER;
         };
     }

@@ -13,6 +13,7 @@ import dev.highlander.lock.Subscription;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -51,6 +52,9 @@ final class TiedConnection {
     private volatile @Nullable Fence fence;
     private volatile @Nullable String url;
     private volatile boolean hasHandedOutDriverObject;
+
+    /** Its rows may still be streaming, and MySQL's driver then refuses the statement that removes the marks. */
+    private volatile @Nullable Statement lastExecuted;
 
     TiedConnection(Loan loan, Borrowed borrowed, boolean needsProxy) {
         this.needsProxy = needsProxy;
@@ -198,7 +202,11 @@ final class TiedConnection {
             String sql = method.executes && subject instanceof String text ? text : "";
             Subscription reset = present.before(method.forFence(subject), sql, hasHandedOutDriverObject);
             try (reset) {
-                return work.run();
+                Optional<Object> result = work.run();
+                if (method.executes) {
+                    lastExecuted = (Statement) target;
+                }
+                return result;
             }
         });
     }
@@ -255,12 +263,28 @@ final class TiedConnection {
             present.abandonIfClosed();
             return;
         }
-        if (present.hasMarksToRemove() && calls.list().size() > 1) {
-            Cancel.send(
-                    handle,
-                    calls.list()); // the close would do that, but the marks can't go before the other call has ended
+        try {
+            if (present.hasMarksToRemove()) {
+                endStatements();
+            }
+        } finally {
+            present.finish(true);
         }
-        present.finish(true);
+    }
+
+    /** The pool's close would do this, but the marks must go before that close, and can't go beside another statement. */
+    private void endStatements() throws SQLException {
+        if (calls.list().size() > 1) {
+            Cancel.send(handle, calls.list());
+        }
+        Statement last = lastExecuted;
+        try {
+            if (last != null && !last.isClosed()) {
+                last.close();
+            }
+        } catch (SQLException e) {
+            LoanLog.LOG.log(Level.DEBUG, "A statement that the work has left open can't be closed.", e);
+        }
     }
 
     private synchronized @Nullable Call beginClose(boolean isAbortable) throws SQLException {

@@ -263,7 +263,9 @@ public final class TermConnections extends AbstractBeanFactoryAwareAdvisingPostP
                     (DataSource) Objects.requireNonNullElse(call.getThis(), ((ProxyMethodInvocation) call).getProxy());
             PoolDemand demand = PoolDemand.ofCurrentThread();
             KnownPool pool = poolOf(call);
-            boolean seesAllBorrows = pool == KnownPool.HIKARI && poolsOfBoot.contains(source);
+            boolean seesAllBorrows = pool == KnownPool.HIKARI
+                    && poolsOfBoot.contains(source)
+                    && !HikariUpkeep.leavesTransactions(source);
             // The fence would give a handler a proxy, which such a source does not recognize, and so closes.
             Mode fence = modeOfNode == Mode.DEFAULT && FencedPools.sharesConnection(source) ? Mode.OFF : Mode.DEFAULT;
             return new Lender(source, pool, false, fence, seesAllBorrows).lend(() -> {
@@ -287,6 +289,20 @@ public final class TermConnections extends AbstractBeanFactoryAwareAdvisingPostP
             } catch (Throwable t) {
                 throw (E) t;
             }
+        }
+    }
+
+    /** A separate class, because HikariCP may be absent. */
+    private static final class HikariUpkeep {
+        /**
+         * Without auto-commit, the test of an idle connection or the reset of its schema begins a transaction. If the fence's marks stayed on
+         * that session, a successor would end it as unfinished work.
+         */
+        static boolean leavesTransactions(DataSource source) {
+            HikariDataSource pool = (HikariDataSource) source;
+            return !pool.isAutoCommit()
+                    && (pool.getSchema() != null
+                            || (pool.getConnectionTestQuery() != null && !pool.isIsolateInternalQueries()));
         }
     }
 
