@@ -184,7 +184,8 @@ public final class RunTerm implements Term, InternalTerm {
     }
 
     private boolean isOver() {
-        return time.nanos() >= overAt.get();
+        long end = overAt.get();
+        return end != Long.MAX_VALUE && time.nanos() >= end; // each call of a connection asks
     }
 
     @Override

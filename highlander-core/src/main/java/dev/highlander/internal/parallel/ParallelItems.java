@@ -3,6 +3,7 @@ package dev.highlander.internal.parallel;
 import dev.highlander.ItemTask;
 import dev.highlander.Term;
 import dev.highlander.internal.log.LastingLog;
+import dev.highlander.internal.thread.Interrupts;
 import dev.highlander.lock.Subscription;
 import dev.highlander.supervisor.Task;
 import dev.highlander.time.Time;
@@ -132,7 +133,7 @@ public final class ParallelItems {
         if (Thread.interrupted()) {
             isInterrupted = true;
             failure = failure != null ? failure : new InterruptedException();
-            workers.forEach(Thread::interrupt);
+            workers.forEach(Interrupts::send);
         }
         if (failure != null || (waiting.isEmpty() && !hasMore)) {
             return workers.isEmpty() ? Step.END : Step.WAIT;

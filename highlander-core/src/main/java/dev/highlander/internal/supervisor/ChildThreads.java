@@ -1,6 +1,7 @@
 package dev.highlander.internal.supervisor;
 
 import dev.highlander.internal.thread.Daemons;
+import dev.highlander.internal.thread.Interrupts;
 import dev.highlander.internal.thread.OwnedThreads;
 import dev.highlander.internal.thread.ThreadDump;
 import dev.highlander.time.Agenda;
@@ -86,7 +87,7 @@ public record ChildThreads(
         }
         Thread thread = make(factory, work);
         thread.start();
-        return thread::interrupt;
+        return () -> Interrupts.send(thread);
     }
 
     @Override

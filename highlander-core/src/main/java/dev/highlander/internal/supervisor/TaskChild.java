@@ -1,5 +1,6 @@
 package dev.highlander.internal.supervisor;
 
+import dev.highlander.internal.thread.Interrupts;
 import dev.highlander.internal.thread.OwnedThreads;
 import dev.highlander.supervisor.Child;
 import dev.highlander.supervisor.ChildRun;
@@ -90,7 +91,7 @@ public final class TaskChild implements Child, OwnedThreads.Marking {
                 scope.listener().interrupting(thread);
             }
         } finally {
-            thread.interrupt();
+            Interrupts.send(thread);
         }
         JvmExit.ifCalledBy(thread, () -> ended.complete(Exit.stopped()));
     }

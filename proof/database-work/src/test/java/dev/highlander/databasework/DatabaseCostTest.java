@@ -5,10 +5,16 @@ import static org.awaitility.Awaitility.await;
 
 import dev.highlander.Highlander;
 import dev.highlander.State;
+import dev.highlander.Term;
 import dev.highlander.databasework.Workloads.Workload;
 import dev.highlander.embedded.MySqlServer;
 import dev.highlander.embedded.PostgresServer;
+import dev.highlander.embedded.ServerCertificate;
 import dev.highlander.job.Schedule;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.Statement;
 import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -25,6 +31,10 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -77,21 +87,23 @@ class DatabaseCostTest {
         }
     }
 
-    /** This is the worst case of a shared pool: the job and a request get the same connection in turns, so the fence's marks come and go. */
-    @Test
+    /** A request precedes each item. If the pool has one connection, the job has to take turns on it, so the fence's marks come and go. */
+    @ParameterizedTest
+    @ValueSource(ints = {10, 1})
     @Order(3)
-    void in_turns_with_requests() throws Exception {
-        try (Application application = new Application(server.url(), "spring.datasource.hikari.maximum-pool-size=1")) {
+    void beside_requests(int connections) throws Exception {
+        try (Application application =
+                new Application(server.url(), "spring.datasource.hikari.maximum-pool-size=" + connections)) {
             Workloads works = new Workloads(application.context);
             Workload request = works.brief().get(0).withItems(1);
             for (Workload each : works.brief()) {
                 Workload work = each.withItems(1);
-                application.addRow("after a request", work, TIME, job -> () -> {
+                application.addRow("requests, pool of " + connections, work, TIME, job -> () -> {
                     request.run();
                     return job.call(work::run);
                 });
             }
-            application.addRow("a request after the job", request, TIME, job -> () -> {
+            application.addRow("request after job, " + connections, request, TIME, job -> () -> {
                 job.call(request::run);
                 return request.run();
             });
@@ -104,7 +116,6 @@ class DatabaseCostTest {
         compare("virtual threads", server.url(), Workloads::all, TIME, "spring.threads.virtual.enabled=true");
     }
 
-    /** Calls are detached whenever TLS is possible, so this server needs no certificate. */
     @Test
     @Order(4)
     void with_a_socket_timeout() throws Exception {
@@ -128,15 +139,40 @@ class DatabaseCostTest {
         }
     }
 
-    /** It comes last, because a second driver makes the JVM compile the shared code anew. */
+    /** This and the later tests come last, because other classes make the JVM compile the shared code anew. */
     @Test
     @Order(6)
-    void on_mariadb() throws Exception {
-        try (MySqlServer mariadb = MySqlServer.start(MySqlServer.Make.MARIADB);
-                SlowLink link = new SlowLink(mariadb.port(), DELAY)) {
-            new JdbcTemplate(new DriverManagerDataSource(mariadb.url())).execute(Workloads.TABLE_ON_MARIADB);
-            compare("MariaDB", mariadb.url(), Workloads::brief, FIRST_WARM_UP);
-            compare("MariaDB, 0.5 ms", mariadb.url(link.port()), Workloads::brief, Duration.ZERO);
+    void over_tls(@TempDir Path folder) throws Exception {
+        ServerCertificate certificate = ServerCertificate.of(folder, "ip:127.0.0.1");
+        server.certificate(certificate.certificate(), certificate.key());
+        compare("TLS", server.url() + "&sslmode=require", Workloads::brief, TIME.multipliedBy(3));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @Order(7)
+    void on_mariadb_and_mysql(MySqlServer.Make make) throws Exception {
+        try (MySqlServer other = MySqlServer.start(make);
+                SlowLink link = new SlowLink(other.port(), DELAY);
+                Connection own = DriverManager.getConnection(other.url());
+                Statement statement = own.createStatement()) {
+            statement.execute(Workloads.TABLE_ON_MYSQL);
+            Workload roundTrip = Workloads.roundTrips(statement);
+            try (Application application = new Application(other.url())) {
+                List<Workload> works = new Workloads(application.context).brief();
+                for (Workload work : works) {
+                    application.addRow(make.name(), work, FIRST_WARM_UP, job -> () -> job.call(work::run));
+                }
+                for (Workload write : works.subList(1, works.size())) {
+                    application.addRow(
+                            make + " - 2 round trips",
+                            write,
+                            Duration.ZERO,
+                            job -> () -> job.call(() -> write.run()
+                                    - roundTrip.run() * (Term.current().isPresent() ? 2 : 0)));
+                }
+            }
+            compare(make + ", 0.5 ms", other.url(link.port()), Workloads::brief, Duration.ZERO);
         }
     }
 

@@ -2,7 +2,6 @@ package dev.highlander.databasework;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.zaxxer.hikari.HikariDataSource;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.lock.Lease;
 import dev.highlander.spring.ClusterSingleton;
@@ -95,15 +94,7 @@ class HealthyWorkTest {
     @ParameterizedTest
     @MethodSource("setups")
     void a_job_works_as_without_the_annotation(Setup setup) throws Exception {
-        Outcome plain = plainOutcomeOf(setup);
-
-        Outcome annotated = outcomeOf(jobs.annotated, setup);
-
-        assertThat(annotated.rows()).as(setup.name()).isEqualTo(plain.rows());
-        // In the other pools, a job's statements run on another thread unless code there may route them.
-        if (setup.pool() instanceof HikariDataSource) {
-            assertThat(annotated.seen()).as(setup.name()).isEqualTo(plain.seen());
-        }
+        assertThat(outcomeOf(jobs.annotated, setup)).as(setup.name()).isEqualTo(plainOutcomeOf(setup));
     }
 
     @ParameterizedTest

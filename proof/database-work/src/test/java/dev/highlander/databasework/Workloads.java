@@ -7,6 +7,7 @@ import jakarta.persistence.Id;
 import jakarta.persistence.JoinColumn;
 import jakarta.persistence.OneToMany;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntConsumer;
@@ -28,9 +29,11 @@ final class Workloads {
             create index on line (item_id);
             analyze""";
 
-    static final String TABLE_ON_MARIADB = """
+    static final String TABLE_ON_MYSQL = """
             create table item (primary key (id)) as
-                select seq id, seq amount, seq % 7 kind, concat('name ', seq) name, 'new' state from seq_1_to_50000""";
+                with recursive n (g) as (select 1 union all select g + 1 from n where g < 250)
+                select (a.g - 1) * 250 + b.g id, b.g amount, b.g % 7 kind, concat('name ', b.g) name, 'new' state
+                from n a, n b where a.g <= 200""";
 
     /** The {@code round} gets the number of {@code items} that it has to handle, such as queries or rows. */
     record Workload(String name, int items, IntConsumer round) {
@@ -108,6 +111,16 @@ final class Workloads {
         return repeated("an unrelated thread's borrow", 200, any -> {
             try {
                 pool.getConnection().close();
+            } catch (SQLException e) {
+                throw new IllegalStateException(e);
+            }
+        });
+    }
+
+    static Workload roundTrips(Statement ofMySql) {
+        return repeated("a round trip", 200, _ -> {
+            try {
+                ofMySql.execute("do 0");
             } catch (SQLException e) {
                 throw new IllegalStateException(e);
             }

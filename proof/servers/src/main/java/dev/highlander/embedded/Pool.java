@@ -9,6 +9,7 @@ import io.agroal.api.exceptionsorter.PostgreSQLExceptionSorter;
 import io.agroal.api.security.AgroalSecurityProvider;
 import io.agroal.api.security.NamePrincipal;
 import io.agroal.api.security.SimplePassword;
+import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.Map;
 import java.util.Properties;
@@ -58,10 +59,11 @@ public enum Pool {
     },
     TOMCAT {
         @Override
-        public DataSource open(LogIn logIn, Map<String, String> more) {
+        public DataSource open(LogIn logIn, Map<String, String> more) throws SQLException {
             var pool = new org.apache.tomcat.jdbc.pool.DataSource();
             pool.setUrl(logIn.url);
-            pool.setDriverClassName(org.postgresql.Driver.class.getName());
+            pool.setDriverClassName(
+                    DriverManager.getDriver(logIn.url).getClass().getName());
             pool.setUsername(logIn.user);
             pool.setPassword(logIn.password);
             pool.setDbProperties(properties(more));

@@ -12,6 +12,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -59,6 +60,35 @@ class FenceInBootTest extends FenceFixture {
         DataSource bean = application.getBean(DataSource.class);
 
         assertThat(extraRoundTrips(wire, bean, bean, termOf(application))).containsOnly(0L);
+    }
+
+    /** The job begins while the pool has only its first connection, which is also the one that requests prefer. */
+    @Test
+    void a_job_and_requests_do_not_take_turns_on_one_connection_while_the_pool_has_others() throws Exception {
+        ConfigurableApplicationContext application = start(
+                url,
+                List.of(),
+                "spring.datasource.hikari.maximum-pool-size=3",
+                "spring.datasource.hikari.minimum-idle=1");
+        DataSource bean = application.getBean(DataSource.class);
+        Callable<String> session = () -> new JdbcTemplate(bean).queryForObject("select pg_backend_pid()", String.class);
+        Term term = termOf(application);
+        String shared = inTerm(term, session);
+        inBackground(() -> {
+                    try (Connection _ = bean.getConnection();
+                            Connection _ = bean.getConnection()) {
+                        return true;
+                    }
+                })
+                .get(2, TimeUnit.MINUTES);
+
+        String own = inTerm(term, session);
+
+        assertThat(own).isNotEqualTo(shared);
+        assertThat(inBackground(session).get(2, TimeUnit.MINUTES)).isEqualTo(shared);
+        assertThat(inTerm(term, session)).isEqualTo(own);
+        assertThat(inBackground(() -> inTerm(term, session)).get(2, TimeUnit.MINUTES))
+                .isEqualTo(own);
     }
 
     @Test

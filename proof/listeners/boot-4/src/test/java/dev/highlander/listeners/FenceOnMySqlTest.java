@@ -15,7 +15,6 @@ import dev.highlander.embedded.MySqlServer.Make;
 import dev.highlander.internal.singleton.TermFence;
 import dev.highlander.jdbc.JdbcLocks;
 import dev.highlander.jdbc.datasource.TermDataSource;
-import dev.highlander.jdbc.internal.connection.Abort;
 import dev.highlander.jdbc.internal.connection.DriverSocket;
 import dev.highlander.jdbc.internal.connection.KnownDriver;
 import dev.highlander.lock.Loss;
@@ -375,11 +374,7 @@ class FenceOnMySqlTest extends FenceFixture {
         relay.dropNextRequest();
         Future<Boolean> call = inBackground(() -> connection.createStatement().execute(BILL));
         relay.awaitDroppedRequest();
-        if (kind == KnownDriver.MARIADB) {
-            socket.close();
-        } else {
-            Abort.inDriver(connection);
-        }
+        socket.abort(Runnable::run);
 
         assertThatThrownBy(() -> call.get(2, TimeUnit.MINUTES)).hasCauseInstanceOf(SQLException.class);
         assertThat(relay.awaitClose()).isEqualTo(DeafRelay.Close.RESET);

@@ -6,15 +6,35 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.highlander.Highlander;
+import dev.highlander.Singleton;
+import dev.highlander.State;
 import dev.highlander.Term;
+import dev.highlander.embedded.Pool;
+import dev.highlander.embedded.Pool.LogIn;
 import dev.highlander.embedded.PostgresServer;
+import dev.highlander.internal.singleton.TermFence;
 import dev.highlander.jdbc.internal.loan.DetachedCall;
 import dev.highlander.jdbc.internal.loan.HandlerScope;
+import dev.highlander.jdbc.internal.loan.KnownPool;
+import dev.highlander.jdbc.internal.loan.Lender;
+import dev.highlander.lock.Key;
+import dev.highlander.lock.Lease;
+import dev.highlander.supervisor.ChildSpec;
+import dev.highlander.supervisor.Shutdown;
+import dev.highlander.testkit.FakeLocks;
+import dev.highlander.time.Time;
+import java.io.ByteArrayInputStream;
+import java.net.SocketException;
+import java.net.URI;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -30,7 +50,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A call changes threads only if nothing else could end it, and never if the code below may depend on its thread. */
@@ -55,34 +75,70 @@ class CallingThreadTest {
         tomcat.close();
     }
 
-    @Test
-    void on_hikari_and_postgres_only_a_request_that_is_large_now_is_detached() throws Exception {
-        inOneTerm(() -> {
-            try (Connection connection = database.getConnection();
-                    PreparedStatement fails = connection.prepareStatement("delete from missing where a = ?")) {
-                fails.setString(1, "x".repeat(100_000));
-                assertThat(isDetached(fails::execute)).isTrue();
-                assertThat(isDetached(fails::execute)).isTrue();
-                fails.setString(1, "x".repeat(1_000));
-                assertThat(isDetached(fails::execute)).isFalse();
-                for (int i = 0; i < 100; i++) {
+    @ParameterizedTest
+    @EnumSource(names = {"HIKARI", "TOMCAT", "DBCP", "C3P0"})
+    void on_each_known_pool_only_a_stream_or_a_query_timeout_detaches_a_statement(Pool kind) throws Exception {
+        String[] login = URI.create(PostgresServer.shared(18).libpqUrl("postgres"))
+                .getUserInfo()
+                .split(":", 2);
+        DataSource pool = kind.open(new LogIn(url + "&socketTimeout=60", login[0], login[1]), Map.of());
+        try (AutoCloseable _ =
+                pool instanceof org.apache.tomcat.jdbc.pool.DataSource own ? own::close : (AutoCloseable) pool) {
+            inOneTerm(() -> {
+                try (Connection connection = TermDataSource.of(pool).getConnection();
+                        PreparedStatement fails = connection.prepareStatement("delete from missing where a = ?")) {
+                    fails.setString(1, "x".repeat(100_000));
+                    assertThat(isDetached(fails::execute)).isFalse();
+                    fails.setQueryTimeout(60);
+                    assertThat(isDetached(fails::execute)).isTrue();
+                    fails.setQueryTimeout(0);
                     fails.addBatch();
+                    assertThat(isDetached(fails::executeBatch)).isFalse();
+                    fails.setBinaryStream(1, new ByteArrayInputStream(new byte[1]), 1);
+                    return assertThat(isDetached(fails::execute)).isTrue();
                 }
-                return assertThat(isDetached(fails::executeBatch)).isTrue();
-            }
-        });
+            });
+        }
     }
 
     @Test
-    void a_pool_with_only_its_own_hooks_detaches_only_the_calls_that_may_reach_the_server() throws Exception {
+    void a_pools_own_hooks_do_not_keep_a_call_in_place() throws Exception {
         tomcat.setJdbcInterceptors(
                 "ConnectionState; org.apache.tomcat.jdbc.pool.interceptor.StatementFinalizer(trace=false)");
+        tomcat.setUrl(url + "&queryTimeout=60");
         inOneTerm(() -> {
             try (Connection connection = TermDataSource.of(tomcat).getConnection();
                     Statement statement = connection.createStatement()) {
                 assertThat(isDetached(() -> statement.setFetchSize(-1))).isFalse();
                 return assertThat(isDetached(() -> statement.execute("wrong"))).isTrue();
             }
+        });
+    }
+
+    /** A machine that pauses can make any single borrow come too late, so the test repeats it. */
+    @Test
+    void a_borrow_from_hikari_is_detached_only_if_the_pool_may_check_or_wait() throws Exception {
+        AtomicReference<Thread> borrower = new AtomicReference<>();
+        Lender lender = new Lender(hikari, KnownPool.HIKARI, false, TermFence.Mode.DEFAULT, false);
+        Callable<Boolean> borrowsInPlace = () -> {
+            lender.lend(() -> {
+                        borrower.set(Thread.currentThread());
+                        return hikari.getConnection();
+                    })
+                    .close();
+            return borrower.get() == Thread.currentThread();
+        };
+        inOneTerm(() -> {
+            assertThat(borrowsInPlace.call()).as("before the pool has started").isFalse();
+            await().pollInSameThread()
+                    .pollInterval(Duration.ofMillis(1))
+                    .atMost(1, TimeUnit.MINUTES)
+                    .until(borrowsInPlace);
+            long idle = System.nanoTime();
+            await().until(() -> System.nanoTime() - idle > 300_000_000L);
+            return assertThat(borrowsInPlace.call())
+                    .as("just before the pool checks it")
+                    .isFalse();
         });
     }
 
@@ -140,7 +196,7 @@ class CallingThreadTest {
         tomcat.setDataSource(PartlyLinkedSource.of(url));
 
         assertThat(inOneTerm(() -> detachesCommit(database))).isFalse();
-        assertThat(inOneTerm(() -> detachesCommit(TermDataSource.of(tomcat)))).isTrue();
+        assertThat(inOneTerm(() -> detachesCommit(TermDataSource.of(tomcat)))).isFalse();
     }
 
     @Test
@@ -148,22 +204,6 @@ class CallingThreadTest {
         hikari.addDataSourceProperty("queryTimeout", "60");
 
         assertThat(inOneTerm(() -> detachesCommit(database))).isTrue();
-    }
-
-    @ParameterizedTest
-    @CsvSource({"'', true", "&sslmode=allow, true", "&sslMode=disable, true", "&sslmode=disable, false"})
-    void so_does_a_socket_timeout_while_it_is_set_unless_tls_is_disabled(String option, boolean detaches)
-            throws Exception {
-        hikari.setJdbcUrl(url + "&socketTimeout=60" + option);
-        inOneTerm(() -> {
-            try (Connection connection = database.getConnection()) {
-                assertThat(isDetached(connection::commit)).isEqualTo(detaches);
-                connection.setNetworkTimeout(Runnable::run, 0);
-                assertThat(isDetached(connection::commit)).isFalse();
-                connection.setNetworkTimeout(Runnable::run, 60_000);
-                return assertThat(isDetached(connection::commit)).isEqualTo(detaches);
-            }
-        });
     }
 
     @Test
@@ -190,7 +230,7 @@ class CallingThreadTest {
             try (Connection connection = database.getConnection()) {
                 Statement statement = connection.createStatement();
                 FutureTask<Boolean> other = new FutureTask<>(() -> {
-                    awaitStatement(sleep);
+                    awaitStatement(sleep, "PgSleep");
                     (closes ? statement : (AutoCloseable) statement::cancel).close();
                     return true;
                 });
@@ -205,24 +245,63 @@ class CallingThreadTest {
     }
 
     @Test
-    void an_interrupt_does_not_break_the_statement_of_a_virtual_thread() throws Exception {
-        ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+    void a_graceful_stop_lets_the_statements_of_a_virtual_thread_finish_in_place() throws Exception {
+        String waits = "select pg_advisory_xact_lock(20270109)";
+        CompletableFuture<Boolean> isInterrupted = new CompletableFuture<>();
+        try (FakeLocks locks = FakeLocks.withLease(Time.system(), Lease.of(Duration.ofHours(1)))
+                        .automatic();
+                Connection blocker = DriverManager.getConnection(url)) {
+            blocker.setAutoCommit(false);
+            blocker.createStatement().execute(waits);
+            CompletableFuture<Thread> thread = new CompletableFuture<>();
+            Highlander node = Highlander.with(locks);
+            ChildSpec task = node.task("report", _ -> {
+                thread.complete(Thread.currentThread());
+                try (Connection connection = database.getConnection()) {
+                    connection.createStatement().execute(waits);
+                    assertThat(isDetached(() -> connection.createStatement().execute("wrong")))
+                            .isFalse();
+                    connection.createStatement().execute("select pg_sleep(0.05)");
+                    isInterrupted.complete(Thread.currentThread().isInterrupted());
+                } catch (SQLException | AssertionError e) {
+                    isInterrupted.completeExceptionally(e);
+                }
+            });
+            Singleton singleton = node.start(
+                    Key.of("report"),
+                    task.threads(Thread.ofVirtual().factory()).shutdown(Shutdown.grace(Duration.ofMinutes(2))));
+            awaitStatement(waits, "advisory");
+
+            Thread stopper = Thread.ofPlatform().start(singleton::close);
+            await().atMost(1, TimeUnit.MINUTES).until(() -> singleton.state() == State.STOPPING);
+            await().during(Duration.ofMillis(200)).until(() -> !thread.join().isInterrupted());
+            blocker.rollback();
+
+            assertThat(isInterrupted.get(2, TimeUnit.MINUTES)).isTrue();
+            stopper.join();
+        }
+    }
+
+    @Test
+    void the_applications_own_interrupt_breaks_the_statement_of_a_virtual_thread_as_in_plain_code() throws Exception {
         inOneTerm(() -> {
-            try (Connection connection = database.getConnection()) {
+            try (Connection connection = database.getConnection();
+                    ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
                 Future<Boolean> statement = threads.submit(() -> {
                     Thread.currentThread().interrupt();
                     return connection.createStatement().execute("select pg_sleep(0.1)");
                 });
-                return assertThat(statement.get()).isTrue();
+                return assertThat(catchThrowable(statement::get)).hasRootCauseInstanceOf(SocketException.class);
             }
         });
     }
 
-    private void awaitStatement(String sql) throws SQLException {
+    private void awaitStatement(String sql, String event) throws SQLException {
         try (Connection admin = DriverManager.getConnection(url);
-                PreparedStatement query = admin.prepareStatement(
-                        "select from pg_stat_activity where query = ? and wait_event = 'PgSleep'")) {
+                PreparedStatement query =
+                        admin.prepareStatement("select from pg_stat_activity where query = ? and wait_event = ?")) {
             query.setString(1, sql);
+            query.setString(2, event);
             await().atMost(2, TimeUnit.MINUTES).until(() -> query.executeQuery().next());
         }
     }

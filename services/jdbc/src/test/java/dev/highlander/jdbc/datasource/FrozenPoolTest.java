@@ -6,7 +6,11 @@ import static org.awaitility.Awaitility.await;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.highlander.Highlander;
 import dev.highlander.Singleton;
+import dev.highlander.State;
 import dev.highlander.WhenStuck;
+import dev.highlander.internal.singleton.TermFence;
+import dev.highlander.jdbc.internal.loan.KnownPool;
+import dev.highlander.jdbc.internal.loan.Lender;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Loss;
@@ -18,6 +22,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -68,6 +73,44 @@ class FrozenPoolTest {
         singleton.close();
     }
 
+    /** The borrow has found a fresh connection, so it runs in place. The pool then checks the other one, which no abort ends. */
+    @Test
+    @Tag("thorough")
+    void a_child_that_loses_the_race_for_a_fresh_connection_is_reported_as_stuck_and_gets_no_connection()
+            throws Exception {
+        pool.setMaximumPoolSize(2);
+        Connection fresh = pool.getConnection();
+        pool.getConnection().close();
+        long idle = System.nanoTime();
+        await().atMost(TIMEOUT).until(() -> System.nanoTime() - idle > 600_000_000L);
+        Lender lender = new Lender(pool, KnownPool.HIKARI, false, TermFence.Mode.DEFAULT, false);
+        CompletableFuture<Connection> stolen = new CompletableFuture<>();
+        Singleton singleton = start(() -> {
+            fresh.close();
+            Thread child = Thread.currentThread();
+            while (true) { // a pause of the machine can make a borrow miss the fresh connection
+                lender.lend(() -> {
+                            if (Thread.currentThread().equals(child)) {
+                                stolen.complete(pool.getConnection());
+                                frozen = true;
+                            }
+                            return pool.getConnection();
+                        })
+                        .close();
+            }
+        });
+        assertThat(next()).isEqualTo("is tried out");
+
+        locks.lose(KEY, Loss.DISCONNECTED);
+
+        await().atMost(TIMEOUT).until(() -> singleton.state() == State.STUCK);
+        thawed.complete(true);
+        assertThat(next()).hasFieldOrPropertyWithValue("SQLState", "08003");
+        await().atMost(TIMEOUT).until(() -> pool.getHikariPoolMXBean().getIdleConnections() == 1);
+        assertThat(stolen.join().isClosed()).isFalse();
+        singleton.close();
+    }
+
     @Test
     void an_orderly_stop_ends_a_wait_for_a_free_connection() throws Exception {
         try (Connection only = pool.getConnection()) {
@@ -90,10 +133,13 @@ class FrozenPoolTest {
     }
 
     private Singleton start() throws InterruptedException {
-        DataSource database = TermDataSource.of(pool);
+        return start(TermDataSource.of(pool)::getConnection);
+    }
+
+    private Singleton start(Callable<Connection> borrow) throws InterruptedException {
         Highlander highlander = Highlander.with(locks).whenStuck(WhenStuck.REPORT); // halting would end the tests
         Singleton singleton = highlander.start(KEY, highlander.task("relay", term -> {
-            try (Connection connection = database.getConnection()) {
+            try (Connection connection = borrow.call()) {
                 seen.add(connection);
             } catch (SQLException e) {
                 seen.add(e);

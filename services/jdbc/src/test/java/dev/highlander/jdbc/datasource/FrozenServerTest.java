@@ -65,14 +65,15 @@ import org.junit.jupiter.params.provider.EnumSource;
  *
  * <ul>
  *   <li>None on Postgres with a known data source, with Agroal in {@code ofPool}, or with HikariCP over a wrapper that supports
- *       {@code unwrap}. None with HikariCP on Postgres and MySQL, also over TLS, or on MariaDB and H2.
+ *       {@code unwrap}. None with the four known pools on Postgres over TLS, MySQL or MariaDB. None with HikariCP on MySQL over TLS,
+ *       or on H2.
  *   <li>Tomcat's pool with a hook, on Postgres: taking a connection.
  *   <li>Agroal on Postgres: giving back; in 3.2, unlike 3.0, also taking a connection.
  *   <li>A subclass of HikariCP on Postgres or MySQL: taking a connection; on Postgres over TLS, also sending much data.
  *   <li>A subclass of HikariCP on MariaDB or H2: all.
  * </ul>
  *
- * <p>A call in place ends only if the driver's abort works. MariaDB's driver first logs in to the frozen server, H2's does nothing, and a
+ * <p>On an unknown pool, a call ends only if the driver's abort works. MariaDB's driver first logs in to the frozen server, H2's does nothing, and a
  * TLS socket waits for the thread that writes to it. Tomcat's copy of DBCP is tested only for taking a connection, a statement and a
  * commit.
  */
@@ -196,6 +197,8 @@ class FrozenServerTest {
             ServerCertificate certificate = ServerCertificate.of(directory, "ip:127.0.0.1");
             server.certificate(certificate.certificate(), certificate.key());
             underHikari(server.pid(), logIn(server, "require"), Place.TAKING, Place.SENDING);
+            addOtherPools(logIn(server, "require"));
+            freeze(server.pid(), logIn(server, "require"));
             addTraps(logIn(server, "require"), EnumSet.allOf(Trap.class));
             freeze(server.pid(), logIn(server, "require"));
         }
@@ -212,6 +215,7 @@ class FrozenServerTest {
                     logIn,
                     "select sleep(3600)",
                     "select count(*) from information_schema.processlist where info like 'select sleep%'");
+            addOtherPools(logIn);
             underHikari(server.pid(), logIn, make == Make.MARIADB ? WAITS : new Place[] {Place.TAKING});
             if (make == Make.MYSQL) {
                 LogIn overTls = new LogIn(logIn.url.replace("DISABLED", "REQUIRED"), "root", "");
@@ -276,6 +280,12 @@ class FrozenServerTest {
         add("HIKARI", () -> Pool.HIKARI.open(logIn, Map.of()), TermDataSource::of);
         add("subclass", () -> subclass(logIn), TermDataSource::of, limitsOfSubclass);
         freeze(server, logIn);
+    }
+
+    private void addOtherPools(LogIn logIn) throws SQLException {
+        for (Pool pool : List.of(Pool.TOMCAT, Pool.DBCP, Pool.C3P0)) {
+            add(pool.name(), () -> pool.open(logIn, Map.of()), TermDataSource::of);
+        }
     }
 
     /** Adds a task for each place. In {@code limits}, the task is known not to end. */

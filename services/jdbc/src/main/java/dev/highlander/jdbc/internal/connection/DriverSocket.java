@@ -5,6 +5,9 @@ import java.lang.reflect.Field;
 import java.net.Socket;
 import java.sql.Connection;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,10 +17,15 @@ import org.jspecify.annotations.Nullable;
  * heals. While this socket is <em>armed</em>, a close resets it instead, and the kernel drops what it has not delivered.
  */
 public final class DriverSocket {
+    /** How long an ordinary close may take. */
+    private static final long CLOSE_MILLIS = 50;
+
     private final Socket socket;
 
     /** Several threads may share a connection. */
     private int armedCalls;
+
+    private boolean isArmed;
 
     private DriverSocket(Socket socket) {
         this.socket = socket;
@@ -54,21 +62,35 @@ public final class DriverSocket {
         return socket.getLocalPort();
     }
 
+    /** Whether {@link #abort} is known to end each read and write. The close of a class from a socket factory is untested. */
+    public boolean endsCalls() {
+        return Socket.class.getModule().equals(socket.getClass().getModule());
+    }
+
+    /** Arms the socket for one call, after which {@link #endCall} must follow. */
     public synchronized void arm() {
-        if (armedCalls++ == 0) {
+        armedCalls++;
+        if (!isArmed) {
+            isArmed = true;
             setResets(true);
         }
     }
 
-    /** A socket that was closed meanwhile stays armed, for {@link #wasReset}. */
+    /** The socket stays armed until {@link #disarm}, which saves two system calls if the next call needs that too. */
+    public synchronized void endCall() {
+        armedCalls--;
+    }
+
+    /** Does nothing during an armed call. A socket that was closed meanwhile stays armed, for {@link #wasReset}. */
     public synchronized void disarm() {
-        if (!socket.isClosed() && --armedCalls == 0) {
+        if (isArmed && armedCalls == 0 && !socket.isClosed()) {
+            isArmed = false;
             setResets(false);
         }
     }
 
     public synchronized boolean wasReset() {
-        return armedCalls > 0 && socket.isClosed();
+        return isArmed && socket.isClosed();
     }
 
     private void setResets(boolean resets) {
@@ -79,9 +101,24 @@ public final class DriverSocket {
         }
     }
 
-    public void close() {
-        try {
-            socket.close();
+    /**
+     * Closes the socket. A TLS socket waits for its writer unless it is armed, so it is reset if the close takes long. The reset comes second,
+     * because it is lost in a network cut, whereas an ordinary close is sent again.
+     */
+    public void abort(Executor threads) {
+        CompletableFuture.delayedExecutor(CLOSE_MILLIS, TimeUnit.MILLISECONDS, threads)
+                .execute(() -> {
+                    if (!socket.isClosed()) {
+                        arm();
+                        close();
+                    }
+                });
+        close();
+    }
+
+    private void close() {
+        try (socket) {
+            socket.setSoTimeout(0); // with a timeout, TLS 1.3 would wait that long for the server's answer
         } catch (IOException e) {
             // It counts as closed all the same.
         }

@@ -6,6 +6,9 @@ import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +18,14 @@ public enum Getters {
     STRICT,
     /** For identifying a database or a warning: the getters of a non-public class count too, and a getter that fails is skipped. */
     LENIENT;
+
+    /** The lenient getters of each class, because each borrow calls one on some pools and drivers. */
+    private static final ClassValue<Map<String, Optional<Method>>> KNOWN = new ClassValue<>() {
+        @Override
+        protected Map<String, Optional<Method>> computeValue(Class<?> type) {
+            return new ConcurrentHashMap<>();
+        }
+    };
 
     /** Returns the first value of these getters that is {@code wanted}. */
     @Nullable
@@ -46,7 +57,11 @@ public enum Getters {
     Object call(Object on, String name, Object... arguments) {
         Class<?>[] parameters = new Class<?>[arguments.length];
         Arrays.fill(parameters, Object.class);
-        Method method = method(on.getClass(), name, parameters);
+        Method method = this == LENIENT && arguments.length == 0
+                ? KNOWN.get(on.getClass())
+                        .computeIfAbsent(name, _ -> Optional.ofNullable(method(on.getClass(), name, parameters)))
+                        .orElse(null)
+                : method(on.getClass(), name, parameters);
         try {
             return method == null ? null : method.invoke(on, arguments);
         } catch (IllegalAccessException e) {

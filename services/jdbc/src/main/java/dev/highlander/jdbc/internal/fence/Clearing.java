@@ -3,6 +3,7 @@ package dev.highlander.jdbc.internal.fence;
 import dev.highlander.Term;
 import dev.highlander.internal.singleton.TermFence;
 import dev.highlander.internal.singleton.TermFence.Marks;
+import dev.highlander.internal.thread.Interrupts;
 import dev.highlander.jdbc.internal.connection.LoanLog;
 import dev.highlander.jdbc.internal.fence.SessionMarks.Ending;
 import dev.highlander.jdbc.internal.fence.SessionMarks.Leftover;
@@ -211,7 +212,7 @@ final class Clearing {
         do {
             LockSupport.parkNanos(this, PAUSE_NANOS);
             check.ensureNoSuccessor();
-            if (isBlocked && (Thread.currentThread().isInterrupted() || term.isKilled() || !term.isHeld())) {
+            if (isBlocked && (Interrupts.isPending() || term.isKilled() || !term.isHeld())) {
                 throw new Stopped(term.key());
             }
         } while (System.nanoTime() - end < 0);

@@ -6,7 +6,6 @@ import dev.highlander.internal.singleton.TermFence.Marks;
 import dev.highlander.jdbc.internal.connection.Abort;
 import dev.highlander.jdbc.internal.connection.DriverSocket;
 import dev.highlander.jdbc.internal.connection.KnownDriver;
-import dev.highlander.lock.Subscription;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.concurrent.locks.ReentrantLock;
@@ -21,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Its statements go to the driver's own connection, so that no wrapper routes, rewrites or traces them.
  */
 public final class Fence {
-    private static final Subscription NO_RESET = () -> {};
     private static final Pattern QUERY =
             Pattern.compile("(?is)(?:[\\s(]++|--[^\\n]*+|/\\*.*?\\*/)*+(?:select|show)\\b");
 
@@ -49,7 +47,7 @@ public final class Fence {
      * @param source null if a framework has taken the connection itself
      * @param pooled the driver's connection, if a known pool lends it, and the handle always leads to the same one
      * @param lendsToAnyThread whether a thread in the background may borrow from the source
-     * @param seesAllBorrows whether each later borrower passes {@link #removeMarks}
+     * @param seesAllBorrows whether each later borrower passes {@link #noteBorrow}
      */
     public record Origin(
             Connection handle,
@@ -88,7 +86,6 @@ public final class Fence {
     private volatile boolean mayHaveLostMarks;
     private volatile boolean isActive;
     private volatile boolean hasConnected;
-    private volatile boolean isRemovingMarks;
     private volatile boolean isFinished;
 
     public Fence(TermFence fence, boolean isStrict, Origin origin, Term term, Check check) {
@@ -104,6 +101,9 @@ public final class Fence {
                 && pooled.driver.equals(
                         Abort.driverOf(origin.handle)); // removeMarks does not look behind a tracing driver
         this.hasConnected = pooled != null;
+        if (keepsMarks && pooled != null) {
+            pooled.marks.isContested = false;
+        }
     }
 
     private static @Nullable Session sessionOf(@Nullable Connection driver) {
@@ -116,13 +116,31 @@ public final class Fence {
         return sessionOf(KnownDriver.unwrapAny(connection)) != null;
     }
 
-    /** Whether a pool's {@code handle} still has the marks of an earlier borrower. This sends nothing. */
-    public static boolean hasMarks(Connection handle) {
-        SessionMarks session = SessionMarks.ifKnown(Abort.driverOf(handle));
-        return session != null && session.isMarked();
+    /** Null unless {@code driver} is the own connection of a driver whose socket can be reached. */
+    public static @Nullable DriverSocket socketOf(Connection driver) {
+        SessionMarks session = SessionMarks.of(driver);
+        return session == null ? null : session.socket;
     }
 
-    /** Call this for each borrower that no fence covers, because a successor would otherwise end that borrower's transaction. */
+    /** Whether a singleton would take turns with other work on {@code driver}, so that the marks would come and go. */
+    public static boolean isContested(Connection driver) {
+        SessionMarks session = SessionMarks.ifKnown(driver);
+        return session != null && session.isContested;
+    }
+
+    /**
+     * Call this for each borrower that no fence covers, and remove the marks if it returns true. A successor would otherwise end that
+     * borrower's transaction. This sends nothing.
+     */
+    public static boolean noteBorrow(Connection handle, boolean isOfSingleton) {
+        SessionMarks session = SessionMarks.ifKnown(Abort.driverOf(handle));
+        if (session == null) {
+            return false;
+        }
+        session.isContested = !isOfSingleton && (session.isContested || session.isMarked());
+        return session.isMarked();
+    }
+
     public static void removeMarks(Connection handle) {
         Connection driver = Abort.driverOf(handle);
         SessionMarks session = SessionMarks.ifKnown(driver);
@@ -146,8 +164,8 @@ public final class Fence {
         }
         return (pooled.marks.isMarked() && !pooled.marks.has(marks))
                 || (isActive
-                        && isIdle(pooled)
-                        && (clearing.isNeeded(pooled.marks) || (keepsMarks && lacksSessionMarks(pooled))));
+                        && (clearing.isNeeded(pooled.marks) || (keepsMarks && lacksSessionMarks(pooled)))
+                        && isIdle(pooled));
     }
 
     /** Runs at the borrow, because the application may use the driver's own API, such as {@code COPY}, before any statement. */
@@ -167,13 +185,13 @@ public final class Fence {
     }
 
     /**
-     * Runs before each call that may reach the server. Close the result when that call has ended.
+     * Runs before each call that may reach the server, and returns the socket if an abort of that call must reset it.
      *
      * @param sql the text of a statement, or else empty
      */
-    public Subscription before(Call call, String sql, boolean wasUnwrapped) throws SQLException {
+    public @Nullable DriverSocket before(Call call, String sql, boolean wasUnwrapped) throws SQLException {
         if (call == Call.OTHER) {
-            return NO_RESET;
+            return null;
         }
         lock.lock();
         try {
@@ -181,13 +199,13 @@ public final class Fence {
                 if (pooled != null && call != Call.COMMIT && call != Call.ROLLBACK) {
                     pooled.marks.unmark(pooled.driver);
                 }
-                return NO_RESET;
+                return null;
             }
-            Subscription reset = switch (call) {
+            DriverSocket reset = switch (call) {
                 case STATEMENT, BATCH -> beforeStatement(sql, call == Call.BATCH);
                 case SAVEPOINT -> beforeStatement("savepoint", false);
-                case COMMIT -> hasConnected || wasUnwrapped ? beforeCommit() : NO_RESET;
-                case ROLLBACK, ROLLBACK_TO_SAVEPOINT, OTHER -> NO_RESET;
+                case COMMIT -> hasConnected || wasUnwrapped ? beforeCommit() : null;
+                case ROLLBACK, ROLLBACK_TO_SAVEPOINT, OTHER -> null;
             };
             if (call == Call.COMMIT || call == Call.ROLLBACK) {
                 transaction = null;
@@ -202,35 +220,35 @@ public final class Fence {
         }
     }
 
-    private Subscription beforeStatement(String sql, boolean isBatch) throws SQLException {
+    private @Nullable DriverSocket beforeStatement(String sql, boolean isBatch) throws SQLException {
         hasConnected = true;
         Session session = session();
         if (session == null || !prepare(session, sql)) {
-            return NO_RESET;
+            return null;
         }
         check.ensureNoSuccessor();
         if (!session.driver.getAutoCommit()) {
-            return NO_RESET;
+            return null;
         }
         // A single statement of this kind ends by itself, so it leaves nothing that would have to be found.
         boolean endsByItself = !isBatch && session.marks instanceof PostgresMarks && isIdle(session);
-        return endsByItself || (session.marks.isOwn && canFindLater(session)) ? arm(session) : NO_RESET;
+        return endsByItself || (session.marks.isOwn && canFindLater(session)) ? session.marks.socket : null;
     }
 
     /** A transaction is still unmarked if it has written only by {@code COPY}, for example. */
-    private Subscription beforeCommit() throws SQLException {
+    private @Nullable DriverSocket beforeCommit() throws SQLException {
         Session session = session();
         if (session == null) {
-            return NO_RESET;
+            return null;
         }
         if (!session.driver.getAutoCommit() && session.marks.stateOf(session.driver) == TransactionState.OPEN) {
             prepare(session, "");
         }
         if (!session.equals(transaction)) {
-            return NO_RESET;
+            return null;
         }
         check.ensureNoSuccessor();
-        return canFindLater(session) ? arm(session) : NO_RESET;
+        return canFindLater(session) ? session.marks.socket : null;
     }
 
     /** Clears and marks as far as {@code sql} needs that, and returns whether the fence covers the session. */
@@ -320,21 +338,11 @@ public final class Fence {
         return origin.lendsToAnyThread && session.marks.mayEndOwn;
     }
 
-    private static Subscription arm(Session session) {
-        DriverSocket socket = session.marks.socket;
-        if (socket == null) {
-            return NO_RESET;
-        }
-        socket.arm();
-        return socket::disarm;
-    }
-
     private static boolean isIdle(Session session) throws SQLException {
         return session.marks.stateOf(session.driver) == TransactionState.IDLE;
     }
 
-    /** Whether {@link #finish} will wait for the server. */
-    public boolean hasMarksToRemove() {
+    private boolean hasMarksToRemove() {
         return !isFinished
                 && pooled != null
                 && pooled.marks.isMarked()
@@ -357,8 +365,9 @@ public final class Fence {
      * Makes the connection safe for other work. Only the first call does anything, because it may have another borrower afterwards.
      *
      * @param returnsToPool false if the application goes on using the connection outside its term
+     * @param beforeRemoval runs if marks have to be removed, which needs a connection without other statements
      */
-    public void finish(boolean returnsToPool) {
+    public void finish(boolean returnsToPool, Runnable beforeRemoval) {
         if (isFinished) {
             return;
         }
@@ -366,9 +375,8 @@ public final class Fence {
         isFinished = true;
         handTransactionOn();
         if (pooled != null && removesMarks && pooled.marks.isMarked()) {
-            isRemovingMarks = true;
+            beforeRemoval.run();
             boolean isOpen = pooled.marks.unmark(pooled.driver);
-            isRemovingMarks = false;
             // A successor may have listed the session before the marks were gone, and would then end the next
             // borrower's work.
             if (isOpen && returnsToPool && !term.excludesSuccessor()) {
@@ -396,7 +404,7 @@ public final class Fence {
 
     /** If the driver has closed its connection, the server may not have heard of it, so this node ends the session. Returns whether it has. */
     public boolean abandonIfClosed() {
-        Session session = latest;
+        Session session = latest == null && isActive ? pooled : latest;
         if (session == null || !Abort.hasClosed(session.driver)) {
             return false;
         }
@@ -410,32 +418,9 @@ public final class Fence {
         return true;
     }
 
-    /**
-     * Aborts a connection of MariaDB's driver, whose own abort first waits for the server. Returns false if that is not possible.
-     *
-     * @param isClosing if so, the connection may already have another borrower, unless it still has its marks
-     */
-    public boolean abortBySocket(boolean isClosing) {
-        Session session = pooled;
-        DriverSocket socket = session == null ? null : session.marks.socket;
-        if (session == null
-                || socket == null
-                || (isClosing && !isRemovingMarks)
-                || !KnownDriver.MARIADB.isOwn(session.driver)
-                || (isActive && !session.marks.isFenced(marks.isStrict()))) {
-            return false;
-        }
-        if (isActive) {
-            latest = session;
-        }
-        socket.close();
-        Abort.closeQuietly(session.driver);
-        return true;
-    }
-
     /** Whether a successor may have ended this session, or may do so at any moment. */
     public boolean isOvertaken() {
-        return (transaction != null || hasMarksToRemove()) && !term.excludesSuccessor();
+        return (transaction != null || (!keepsMarks && hasMarksToRemove())) && !term.excludesSuccessor();
     }
 
     /** Whether {@code failure} may be a refusal, or the successor's end of this session. It then says nothing about the work's item. */

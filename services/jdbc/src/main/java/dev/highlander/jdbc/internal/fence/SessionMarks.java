@@ -76,6 +76,9 @@ abstract sealed class SessionMarks permits PostgresMarks, MySqlMarks {
     /** Whether this login may list and end its own sessions. */
     volatile boolean mayEndOwn;
 
+    /** Whether other work has had to remove the marks since a singleton last borrowed the connection. */
+    volatile boolean isContested;
+
     private volatile @Nullable Marks held;
 
     SessionMarks(KnownDriver kind, Connection driver) {

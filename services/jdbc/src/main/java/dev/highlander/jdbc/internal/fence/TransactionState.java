@@ -4,7 +4,7 @@ import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
 
-/** Whether a connection of the Postgres driver is in a transaction. The constants have the names of the driver's own. */
+/** Whether a connection of the Postgres driver is in a transaction. */
 enum TransactionState {
     IDLE,
     OPEN,
@@ -28,7 +28,11 @@ enum TransactionState {
 
     static TransactionState of(Connection postgres) throws SQLException {
         try {
-            return valueOf(String.valueOf(GETTER.get(postgres.getClass()).invoke(postgres)));
+            return switch (String.valueOf(GETTER.get(postgres.getClass()).invoke(postgres))) {
+                case "IDLE" -> IDLE;
+                case "FAILED" -> FAILED;
+                default -> OPEN;
+            };
         } catch (ReflectiveOperationException e) {
             throw new SQLException("The Postgres driver does not tell whether it is in a transaction.", e);
         }

@@ -83,11 +83,15 @@ final class Borrow {
                 pool == null || isSameForAllThreads || !scope.needsProxy(pool) ? null : profileOf(source, pool);
         boolean mayDetach = profile != null ? profile.mayDetachBorrow() : pool != null || isSameForAllThreads;
         boolean detaches = mayDetach && scope.detachesBorrow(pool);
-        loan.waitsInPlace.set(!detaches);
-        Connection handle = detaches
-                ? RecentConnections.takeAlong(source, () -> run(request), work -> detach(work, Abort::closeQuietly))
-                : run(request);
-        loan.waitsInPlace.set(false);
+        boolean isAtHand = pool == KnownPool.HIKARI && HikariBag.offersAtOnce(source) && !isSameForAllThreads;
+        Connection handle;
+        if (isAtHand || !detaches) {
+            loan.waitsInPlace.set(true);
+            handle = run(request);
+            loan.waitsInPlace.set(false);
+        } else {
+            handle = HikariBag.takeAlong(source, () -> run(request), work -> detach(work, Abort::closeQuietly));
+        }
         Borrowed borrowed = examine(handle, profile);
         if (profile != null && !borrowed.route().mayDetach()) {
             profile.warnOnceOfCallsInPlace(source, scope.keyName);

@@ -19,6 +19,7 @@ final class Call {
     final Object target;
     final String method;
     final boolean isInPlace;
+    final Thread caller = Thread.currentThread();
     final long beganNanos = System.nanoTime();
     final CompletableFuture<Boolean> ended = new CompletableFuture<>();
 

@@ -2,7 +2,9 @@ package dev.highlander.jdbc.internal.loan;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
+import dev.highlander.internal.thread.Interrupts;
 import dev.highlander.jdbc.internal.connection.Abort;
+import dev.highlander.jdbc.internal.connection.DriverSocket;
 import dev.highlander.jdbc.internal.connection.KnownDriver;
 import dev.highlander.jdbc.internal.connection.LoanLog;
 import dev.highlander.jdbc.internal.fence.Fence;
@@ -23,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>The statement is cancelled, because closing the socket alone does not stop it on the server.
- *   <li>The connection is aborted. During a commit, its {@link Fence} has made that a reset.
+ *   <li>The connection is aborted, by closing its socket if that is known. During a commit, its {@link Fence} has made that a reset.
  *   <li>The child stops waiting for a {@link DetachedCall} that has survived these steps.
  *   <li>After an outage, {@link SessionEnding} ends the session, because the server may not have heard of the abort.
  * </ol>
@@ -153,7 +155,7 @@ final class Cut {
     private void discard() {
         CompletableFuture.allOf(abortReturned, cancelReturned, calls.ended()).join();
         Connection handle = borrowed.handle();
-        if (fence != null && Abort.hasClosed(borrowed.driver())) {
+        if (Abort.hasClosed(borrowed.driver())) {
             Abort.showToPool(handle);
         }
         try {
@@ -226,12 +228,19 @@ final class Cut {
                         this::reportCalls,
                         CompletableFuture.delayedExecutor(REPORT_MILLIS, MILLISECONDS, DetachedCall.THREADS));
             }
-            if (fence != null && isStillLent() && fence.abortBySocket(isClosing)) {
-                DetachedCall.THREADS.execute(this::reportAbort);
-            } else if (isStillLent() && mayAbort()) {
+            Connection driver = borrowed.isWrapped() ? null : borrowed.driver();
+            DriverSocket socket = driver == null ? null : Fence.socketOf(driver);
+            if (isStillLent() && (socket != null || mayAbort())) {
                 DetachedCall.THREADS.execute(this::reportAbort);
                 ending.noteSession(borrowed);
-                abortNow();
+                if (socket != null) {
+                    socket.abort(DetachedCall.THREADS);
+                }
+                if (driver != null && socket != null && KnownDriver.MARIADB.isOwn(driver)) {
+                    Abort.closeQuietly(driver); // its abort would first log in to the server
+                } else {
+                    abortNow();
+                }
                 DetachedCall.THREADS.execute(() -> ending.endNotedSession(pool));
             }
         } catch (SQLException | RuntimeException | AbstractMethodError e) {
@@ -240,6 +249,7 @@ final class Cut {
             if (fence != null) {
                 fence.abandonIfClosed();
             }
+            calls.list().forEach(call -> Interrupts.letThrough(call.caller)); // it may wait for a lock of the driver
             abortReturned.complete(true);
         }
     }

@@ -21,10 +21,6 @@ final class JdbcMethod {
 
     private static final Set<String> DIRECT = Set.of("isClosed", "toString", "wasNull", "findColumn");
 
-    /** These have a timer or a connection of their own, or send the values of a row, which {@link RequestSize} does not know. */
-    private static final Set<String> NOT_ORDINARY =
-            Set.of("cancel", "abort", "isValid", "insertRow", "updateRow", "deleteRow", "refreshRow");
-
     /** Replaced at each change, because it is read for each column of each row. A proxy's class always passes the same objects. */
     private static volatile IdentityHashMap<Method, JdbcMethod> classified = new IdentityHashMap<>();
 
@@ -35,7 +31,6 @@ final class JdbcMethod {
         CLOSE_CONNECTION,
         /** Goes straight to the driver, because it is made millions of times and rarely needs the server. */
         DIRECT,
-        SET_PARAMETER,
         ADD_BATCH,
         NEXT_ROW,
         /** May wait for the server. */
@@ -48,8 +43,8 @@ final class JdbcMethod {
     final Set<KnownDriver> localIn = EnumSet.noneOf(KnownDriver.class);
     final boolean usesStatementCache;
 
-    /** Whether the method waits for nothing but the socket of its connection. */
-    final boolean isOrdinary;
+    /** Whether a driver may open another connection for the method. */
+    final boolean hasOwnSocket;
 
     final boolean executes;
     final boolean endsBatch;
@@ -77,7 +72,7 @@ final class JdbcMethod {
             }
         }
         usesStatementCache = closes || name.startsWith("prepare");
-        isOrdinary = isStandard && !NOT_ORDINARY.contains(name);
+        hasOwnSocket = name.startsWith("cancel") || name.equals("abort");
         executes = Statement.class.isAssignableFrom(declaring) && name.startsWith("execute");
         endsBatch = kind == Kind.CALL && name.endsWith("Batch");
         cancels = closes || name.equals("cancel");
@@ -140,6 +135,6 @@ final class JdbcMethod {
         if (!isOfParameters || name.startsWith("execute") || name.endsWith("MetaData")) {
             return Kind.CALL;
         }
-        return name.startsWith("set") ? Kind.SET_PARAMETER : Kind.DIRECT;
+        return Kind.DIRECT;
     }
 }

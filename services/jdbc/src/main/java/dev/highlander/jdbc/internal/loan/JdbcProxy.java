@@ -1,10 +1,14 @@
 package dev.highlander.jdbc.internal.loan;
 
 import dev.highlander.jdbc.internal.fence.Fence;
+import java.io.InputStream;
+import java.io.Reader;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.sql.Blob;
+import java.sql.Clob;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -21,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class JdbcProxy implements InvocationHandler {
     private static final Object[] NO_ARGUMENTS = {};
+    private static final int MAX_BATCH_CHARACTERS = 4_096;
 
     private final TiedConnection owner;
     private final Object target;
@@ -31,7 +36,8 @@ final class JdbcProxy implements InvocationHandler {
     /** The proxy that returned this one. */
     private final @Nullable Object parent;
 
-    private final RequestSize size;
+    /** Whether the driver has got a value that it will read from the application, which no abort ends. */
+    private boolean hasStream;
 
     /** The text of a prepared statement, or else the first texts of a batch. */
     private @Nullable String sql;
@@ -45,7 +51,6 @@ final class JdbcProxy implements InvocationHandler {
         this.rows = target instanceof ResultSet result ? result : null;
         this.parent = parent;
         this.sql = sql;
-        this.size = new RequestSize(sql);
     }
 
     static Connection of(TiedConnection owner, Connection target) {
@@ -112,6 +117,7 @@ final class JdbcProxy implements InvocationHandler {
     }
 
     private @Nullable Object passOn(Method method, JdbcMethod known, @Nullable Object[] arguments) throws SQLException {
+        hasStream |= arguments.length > 1 && isStream(arguments[1]);
         switch (known.kind) {
             case CALL, NEXT_ROW -> {
                 return callThroughOwner(method, known, arguments);
@@ -119,7 +125,6 @@ final class JdbcProxy implements InvocationHandler {
             case UNWRAP -> {
                 return unwrap(method, arguments);
             }
-            case SET_PARAMETER -> size.setParameter(arguments[0], arguments[1]);
             case ADD_BATCH -> addBatch(textIn(arguments));
             default -> {}
         }
@@ -137,22 +142,26 @@ final class JdbcProxy implements InvocationHandler {
             result = call(method, arguments);
         } else {
             Object subject = arguments.length > 0 ? arguments[0] : sql;
-            long bytes = size.bytes() + RequestSize.of(arguments);
-            result = owner.call(target, known, subject, bytes, () -> Optional.ofNullable(call(method, arguments)))
+            result = owner.call(target, known, subject, hasStream, () -> Optional.ofNullable(call(method, arguments)))
                     .orElse(null);
         }
         if (known.endsBatch) {
-            size.clearBatch();
             sql = target instanceof PreparedStatement ? sql : null;
         }
         return result;
     }
 
     private void addBatch(@Nullable String text) {
-        if (text != null && size.bytes() < RequestSize.LARGE_BYTES) {
+        if (text != null && (sql == null || sql.length() < MAX_BATCH_CHARACTERS)) {
             sql = sql == null ? text : sql + "\n;" + text;
         }
-        size.addBatch(text);
+    }
+
+    private static boolean isStream(@Nullable Object value) {
+        return value instanceof InputStream
+                || value instanceof Reader
+                || value instanceof Blob
+                || value instanceof Clob;
     }
 
     private static @Nullable String textIn(@Nullable Object[] arguments) {

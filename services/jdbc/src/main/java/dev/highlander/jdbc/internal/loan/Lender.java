@@ -28,7 +28,7 @@ public record Lender(
             return new Borrow(this, loan).take(request);
         }
         Connection connection = request.run();
-        if (seesAllBorrows) {
+        if (seesAllBorrows && Fence.noteBorrow(connection, false)) {
             Fence.removeMarks(connection);
         }
         return connection;

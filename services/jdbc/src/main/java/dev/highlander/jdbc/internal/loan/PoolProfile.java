@@ -1,8 +1,12 @@
 package dev.highlander.jdbc.internal.loan;
 
+import dev.highlander.jdbc.internal.connection.DriverSocket;
+import dev.highlander.jdbc.internal.connection.Getters;
 import dev.highlander.jdbc.internal.connection.KnownDriver;
 import dev.highlander.jdbc.internal.connection.LoanLog;
 import dev.highlander.jdbc.internal.connection.PoolSettings;
+import dev.highlander.jdbc.internal.fence.Fence;
+import dev.highlander.jdbc.internal.loan.Route.Detached;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -13,6 +17,7 @@ import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -20,16 +25,14 @@ import org.jspecify.annotations.Nullable;
 final class PoolProfile {
     private static final Map<DataSource, PoolProfile> OF_POOLS = Collections.synchronizedMap(new WeakHashMap<>());
 
-    /** With these, a small request can wait for something that no abort is known to end: another socket, a cancel or a file. */
-    private static final Pattern UNTESTED_SETTING = Pattern.compile(
-            "(?i)\\b(socketFactory|autoReconnect\\w*|queryTimeout|allowLoadLocalInfile\\w*)=(?!false|0)");
-
-    private static final Pattern SSL_MODE = Pattern.compile("\\bsslmode=(\\w*)");
+    /** With these, a call can wait for something other than its socket: a new socket, a cancel or a file. */
+    private static final Pattern OTHER_WAIT =
+            Pattern.compile("(?i)\\b(autoReconnect\\w*|queryTimeout|allowLoadLocalInfile\\w*)=(?!false|0)");
 
     private final KnownPool kind;
     private final String url;
-    private final boolean hasUntestedSetting;
-    private final boolean mayBeEncrypted;
+    private final boolean hasOtherWait;
+    private final boolean cachesStatements;
     private final AtomicBoolean hasWarned = new AtomicBoolean();
 
     /** By the name of the class below the pool. */
@@ -43,12 +46,10 @@ final class PoolProfile {
         this.url = PoolSettings.urlOf(pool).orElse("");
         this.hook = kind.hookIn(pool).orElse(null);
         String settings = url + " " + PoolSettings.driverPropertiesOf(pool);
-        this.hasUntestedSetting = UNTESTED_SETTING.matcher(settings).find();
-        this.mayBeEncrypted = SSL_MODE.matcher(settings)
-                .results()
-                .map(mode -> !mode.group(1).equalsIgnoreCase("disable"))
-                .reduce(Boolean::logicalOr)
-                .orElse(true);
+        this.hasOtherWait = OTHER_WAIT.matcher(settings).find();
+        this.cachesStatements = kind == KnownPool.C3P0
+                && Stream.of("getMaxStatements", "getMaxStatementsPerConnection")
+                        .anyMatch(getter -> !Integer.valueOf(0).equals(Getters.LENIENT.value(pool, getter)));
     }
 
     /** Null until {@link #read} has returned for this pool. */
@@ -77,7 +78,7 @@ final class PoolProfile {
     /** This may wait for the server. */
     Route examine(Connection below) {
         try {
-            Route route = routeOf(Wrappers.examine(below, url));
+            Route route = routeOf(below, Wrappers.examine(below, url));
             routes.put(below.getClass().getName(), route);
             return route;
         } catch (SQLException | RuntimeException | LinkageError e) {
@@ -87,7 +88,7 @@ final class PoolProfile {
         }
     }
 
-    private Route routeOf(Wrappers.Finding finding) {
+    private Route routeOf(Connection below, Wrappers.Finding finding) throws SQLException {
         wrapper = finding.wrapper();
         if (finding.wrapper() != null) {
             return Route.IN_PLACE;
@@ -96,8 +97,15 @@ final class PoolProfile {
         if (driver == null) {
             return Route.UNTESTED;
         }
-        Route tested = Route.of(kind, driver, mayBeEncrypted);
-        return tested.trustsAbort() && hasUntestedSetting ? new Route(Route.Detached.REMOTE, driver, false) : tested;
+        Connection own = Objects.requireNonNullElse(driver.unwrap(below), below);
+        DriverSocket socket = Fence.socketOf(own);
+        if (socket == null || !socket.endsCalls() || hasOtherWait || cachesStatements) {
+            return new Route(cachesStatements ? Detached.REMOTE_OR_CACHED : Detached.REMOTE, driver, null);
+        }
+        return new Route(
+                kind == KnownPool.HIKARI ? Detached.BEYOND_SOCKET : Detached.BEYOND_SOCKET_OR_CLOSE,
+                driver,
+                url.isEmpty() ? null : own.getMetaData().getURL());
     }
 
     void warnOnceOfCallsInPlace(DataSource pool, String key) {

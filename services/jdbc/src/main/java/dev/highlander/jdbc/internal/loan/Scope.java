@@ -3,6 +3,7 @@ package dev.highlander.jdbc.internal.loan;
 import dev.highlander.Term;
 import dev.highlander.internal.reservation.Reserver;
 import dev.highlander.internal.singleton.TermFence;
+import dev.highlander.jdbc.internal.connection.DriverSocket;
 import java.sql.SQLException;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -44,6 +45,14 @@ abstract class Scope {
     boolean needsUrl() {
         return false;
     }
+
+    /** Runs after each call for which {@code socket} was armed. */
+    void disarmSoon(DriverSocket socket) {
+        socket.disarm();
+    }
+
+    /** Catches up on {@link #disarmSoon}. */
+    void disarmNow() {}
 
     /** Runs on the borrower's thread, when the outermost {@code getConnection} is over. */
     void afterBorrow(Loan loan) {}

@@ -7,6 +7,7 @@ import dev.highlander.internal.shared.Moment;
 import dev.highlander.internal.thread.ConnectionHook;
 import dev.highlander.internal.thread.Daemons;
 import dev.highlander.jdbc.internal.connection.Abort;
+import dev.highlander.jdbc.internal.connection.DriverSocket;
 import dev.highlander.jdbc.internal.connection.LoanLog;
 import dev.highlander.jdbc.internal.connection.PoolSettings;
 import dev.highlander.jdbc.internal.connection.PublicUrl;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.annotation.concurrent.GuardedBy;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -53,6 +55,9 @@ public final class TaskScope extends Scope {
     }
 
     private final @Nullable String urlOfLocks;
+
+    /** The socket that stays armed until the next poll, because the work will probably use it again before. */
+    private final AtomicReference<@Nullable DriverSocket> armed = new AtomicReference<>();
 
     /**
      * The time until which the key is certain. The wall clock is used because it goes on while the machine is suspended. A clock step only
@@ -98,7 +103,9 @@ public final class TaskScope extends Scope {
     }
 
     private void poll(List<Subscription> hooks) {
-        if (leaveIfEmpty(this)) {
+        boolean hasLeft = leaveIfEmpty(this);
+        disarmNow();
+        if (hasLeft) {
             hooks.forEach(Subscription::close);
         } else {
             pollLater(hooks);
@@ -109,6 +116,22 @@ public final class TaskScope extends Scope {
 
     private static synchronized boolean leaveIfEmpty(TaskScope scope) {
         return scope.loans.isEmpty() && OPEN.remove(scope.term) != null;
+    }
+
+    @Override
+    void disarmSoon(DriverSocket socket) {
+        DriverSocket earlier = armed.getAndSet(socket);
+        if (earlier != null && !earlier.equals(socket)) {
+            earlier.disarm();
+        }
+    }
+
+    @Override
+    void disarmNow() {
+        DriverSocket earlier = armed.getAndSet(null);
+        if (earlier != null) {
+            earlier.disarm();
+        }
     }
 
     private void noteRemainingTime() {

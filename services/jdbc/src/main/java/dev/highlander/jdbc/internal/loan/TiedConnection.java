@@ -3,13 +3,14 @@ package dev.highlander.jdbc.internal.loan;
 import dev.highlander.internal.reservation.InternalTerm;
 import dev.highlander.internal.shared.SessionQuestion;
 import dev.highlander.internal.singleton.TermFence;
+import dev.highlander.internal.thread.Interrupts;
 import dev.highlander.jdbc.internal.connection.Abort;
 import dev.highlander.jdbc.internal.connection.BackendPid;
+import dev.highlander.jdbc.internal.connection.DriverSocket;
 import dev.highlander.jdbc.internal.connection.KnownDriver;
 import dev.highlander.jdbc.internal.connection.LoanLog;
 import dev.highlander.jdbc.internal.fence.Fence;
 import dev.highlander.jdbc.internal.loan.DetachedCall.Work;
-import dev.highlander.lock.Subscription;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -64,6 +65,7 @@ final class TiedConnection {
         this.handle = borrowed.handle();
         this.route = borrowed.route();
         this.ending = new SessionEnding(scope.reserver, calls);
+        this.url = route.url();
     }
 
     /** Returns the connection for the application. A handler may get the pool's own. */
@@ -91,7 +93,7 @@ final class TiedConnection {
         }
         fence = made;
         if (made.needsStart()) {
-            await(begin(handle, "getConnection", route.isAbortable(innermost())), () -> {
+            await(begin(handle, "getConnection", true), () -> {
                 noteUrl();
                 made.start();
                 return Optional.empty();
@@ -101,8 +103,8 @@ final class TiedConnection {
 
     /** Removes the marks that an earlier borrower has left, for work that the fence does not cover. */
     void removeMarks() throws SQLException {
-        if (fence == null && Fence.hasMarks(handle)) {
-            await(begin(handle, "getConnection", false), () -> {
+        if (fence == null && Fence.noteBorrow(handle, true)) {
+            await(begin(handle, "getConnection", true), () -> {
                 Fence.removeMarks(handle);
                 return Optional.empty();
             });
@@ -113,7 +115,7 @@ final class TiedConnection {
     void finishFenceIfUntied() {
         Fence present = fence;
         if (present != null && !isTied() && !Abort.hasClosed(handle)) {
-            present.finish(false);
+            present.finish(false, () -> {});
         }
     }
 
@@ -163,32 +165,31 @@ final class TiedConnection {
         return hasHandedOutDriverObject;
     }
 
-    /** Whether no other call can hold the driver's locks, or can have filled the socket. */
-    private boolean isUndisturbed() {
-        return !hasHandedOutDriverObject && calls.isEmpty();
-    }
-
-    /** Whether a call of {@code method} needs no watching. */
+    /** Whether a call of {@code method} needs no watching. Even a local one waits if another call holds the driver's locks. */
     boolean answersAtOnce(JdbcMethod method) {
-        return (route.isLocal(method) && isUndisturbed()) || !isTied();
+        return (route.isLocal(method) && !hasHandedOutDriverObject && calls.isEmpty()) || !isTied();
     }
 
     /**
      * Makes a call that may wait for the server.
      *
      * @param subject its first argument, or else the SQL that it executes
+     * @param readsStream whether the driver may read a value from the application
      */
     Optional<Object> call(
-            Object target, JdbcMethod method, @Nullable Object subject, long requestBytes, Work<Optional<Object>> work)
+            Object target,
+            JdbcMethod method,
+            @Nullable Object subject,
+            boolean readsStream,
+            Work<Optional<Object>> work)
             throws SQLException {
         scope.cutIfDue(loan);
         Fence present = fence;
         if (present != null && method.executes && !present.isActive() && scope.getsItemAgain()) {
             present.activate();
         }
-        boolean isAbortable =
-                !isCut() && isUndisturbed() && route.isAbortable(innermost(), target, method, requestBytes);
-        return await(begin(target, method.name, isAbortable), () -> {
+        boolean mayWaitElsewhere = readsStream || method.hasOwnSocket || (method.executes && mayAwaitCancel(target));
+        return await(begin(target, method.name, !mayWaitElsewhere), () -> {
             refuseIfCut();
             borrowed = borrowed.before(method, target);
             if (method.executes) {
@@ -200,15 +201,31 @@ final class TiedConnection {
                 return work.run();
             }
             String sql = method.executes && subject instanceof String text ? text : "";
-            Subscription reset = present.before(method.forFence(subject), sql, hasHandedOutDriverObject);
-            try (reset) {
-                Optional<Object> result = work.run();
-                if (method.executes) {
-                    lastExecuted = (Statement) target;
-                }
-                return result;
+            DriverSocket socket = present.before(method.forFence(subject), sql, hasHandedOutDriverObject);
+            Optional<Object> result = socket == null ? work.run() : runArmed(socket, work);
+            if (method.executes) {
+                lastExecuted = (Statement) target;
             }
+            return result;
         });
+    }
+
+    private Optional<Object> runArmed(DriverSocket socket, Work<Optional<Object>> work) throws SQLException {
+        socket.arm();
+        try {
+            return work.run();
+        } finally {
+            socket.endCall();
+            scope.disarmSoon(socket);
+        }
+    }
+
+    /** After its timeout, a statement awaits the answer to the driver's own cancel, which has another socket. */
+    private boolean mayAwaitCancel(Object statement) {
+        return route.endsBySocket()
+                && scope.followsStatements()
+                && calls.isEmpty()
+                && OwnQuestion.ask((Statement) statement, Statement.class, Statement::getQueryTimeout) != 0;
     }
 
     /** Not later, because a waiting call may hold the driver's locks. Not earlier, because that would make a lazy data source connect. */
@@ -223,7 +240,7 @@ final class TiedConnection {
     /** Returns whether nothing of the call is left for the driver. */
     private boolean cancelsInPlaceOfDriver(Object target, JdbcMethod method) throws SQLException {
         boolean closes = method.name.equals("close");
-        return route.trustsAbort()
+        return route.endsBySocket()
                 && route.driver() == KnownDriver.POSTGRES
                 && calls.cancelInPlace(handle, target, closes)
                 && !closes;
@@ -232,7 +249,7 @@ final class TiedConnection {
     void close(JdbcMethod method) throws SQLException {
         scope.cutIfDue(loan);
         cutIfOvertaken();
-        Call closing = beginClose(route.isAbortable(innermost(), handle, method, 0));
+        Call closing = beginClose(route.detached() == Route.Detached.BEYOND_SOCKET);
         if (closing != null) {
             await(closing, () -> {
                 try (handle) {
@@ -254,7 +271,7 @@ final class TiedConnection {
         }
     }
 
-    private void finishFence() throws SQLException {
+    private void finishFence() {
         Fence present = fence;
         if (present == null) {
             return;
@@ -263,44 +280,40 @@ final class TiedConnection {
             present.abandonIfClosed();
             return;
         }
-        try {
-            if (present.hasMarksToRemove()) {
-                endStatements();
-            }
-        } finally {
-            present.finish(true);
-        }
+        present.finish(true, this::endStatements);
     }
 
     /** The pool's close would do this, but the marks must go before that close, and can't go beside another statement. */
-    private void endStatements() throws SQLException {
-        if (calls.list().size() > 1) {
-            Cancel.send(handle, calls.list());
-        }
-        Statement last = lastExecuted;
+    private void endStatements() {
         try {
+            if (calls.list().size() > 1) {
+                Cancel.send(handle, calls.list());
+            }
+            Statement last = lastExecuted;
             if (last != null && !last.isClosed()) {
                 last.close();
             }
         } catch (SQLException e) {
-            LoanLog.LOG.log(Level.DEBUG, "A statement that the work has left open can't be closed.", e);
+            LoanLog.LOG.log(Level.DEBUG, "A statement that the work has left open can't be ended.", e);
         }
     }
 
-    private synchronized @Nullable Call beginClose(boolean isAbortable) throws SQLException {
+    private synchronized @Nullable Call beginClose(boolean waitsOnlyForSocket) throws SQLException {
         if (state != State.OPEN) {
             return null;
         }
         state = State.CLOSING;
-        return begin(handle, "close", isAbortable);
+        return begin(handle, "close", waitsOnlyForSocket);
     }
 
     /** Takes the lock, so that a cut sees each call that it does not refuse. */
     @SuppressWarnings("ReferenceEquality")
-    private synchronized Call begin(Object target, String method, boolean isAbortable) throws SQLException {
+    private synchronized Call begin(Object target, String method, boolean waitsOnlyForSocket) throws SQLException {
         refuseIfCut();
         boolean mustStay = !route.mayDetach() || (target != handle && !scope.followsStatements());
-        Call call = new Call(target, method, mustStay || (isAbortable && isUndisturbed()));
+        // Another call may hold the driver's locks while it waits for something else.
+        Call call =
+                new Call(target, method, mustStay || (waitsOnlyForSocket && route.endsBySocket() && calls.isEmpty()));
         calls.add(call);
         return call;
     }
@@ -308,10 +321,10 @@ final class TiedConnection {
     private Optional<Object> await(Call call, Work<Optional<Object>> work) throws SQLException {
         try {
             if (call.isInPlace) {
-                return run(call, work);
+                return runInPlace(call, work);
             }
             return state == State.CLOSING
-                    ? RecentConnections.takeAlong(loan.source(), () -> run(call, work), this::detach)
+                    ? HikariBag.takeAlong(loan.source(), () -> run(call, work), this::detachBriefly)
                     : detach(() -> run(call, work));
         } catch (SQLException e) {
             Fence present = fence;
@@ -320,6 +333,17 @@ final class TiedConnection {
             }
             // A driver reports the cancel as a transient error, which invites a retry.
             throw cut != null && !(e instanceof Cut.Ended) ? ended(e) : e;
+        }
+    }
+
+    private Optional<Object> runInPlace(Call call, Work<Optional<Object>> work) throws SQLException {
+        boolean holdsInterrupts = route.endsBySocket() && Interrupts.holdBack();
+        try {
+            return run(call, work);
+        } finally {
+            if (holdsInterrupts) {
+                Interrupts.letThrough(call.caller);
+            }
         }
     }
 
@@ -344,6 +368,10 @@ final class TiedConnection {
 
     private Optional<Object> detach(Work<Optional<Object>> work) throws SQLException {
         return DetachedCall.run(scope.keyName, work, this::giveUp, late -> {});
+    }
+
+    private Optional<Object> detachBriefly(Work<Optional<Object>> work) throws SQLException {
+        return DetachedCall.runBriefly(scope.keyName, work, this::giveUp, _ -> {});
     }
 
     private @Nullable SQLException giveUp() {
@@ -421,10 +449,11 @@ final class TiedConnection {
         }
         // The pool logs the abort on the child's thread, which can take longer than a woken child has to end.
         for (Call call : calls.list()) {
-            if (call.isInPlace && route.trustsAbort() && scope.term instanceof InternalTerm term) {
+            if (call.isInPlace && route.endsBySocket() && scope.term instanceof InternalTerm term) {
                 term.abortsCall(call.ended);
             }
         }
+        scope.disarmNow(); // a reset is only for the call that is armed
         made.start(cancelMillis);
         loan.end();
     }

@@ -10,7 +10,7 @@
  *   <li>{@code LateAnswer} watches a call that has outlasted an outage, until its {@code CallSession} is gone or its
  *       {@code AnswerDeadline} is over.
  *   <li>{@code SessionEnding} has the node end the session of an aborted connection after an outage, for all kinds of work.
- *   <li>{@code RecentConnections} lets a task get the same connection again, although it borrows on another thread.
+ *   <li>{@code HikariBag} says whether a borrow can run in place, and chooses its connection.
  *   <li>The package {@code fence} sees the calls of each connection, and ends the sessions of earlier terms.
  * </ul>
  *
@@ -20,12 +20,11 @@
  *
  * <p>A handler's statements always run on its own thread. With HikariCP, it gets the pool's own connections unless the fence covers them,
  * and {@code getConnection} is detached only after a lost key. With the other known data sources, it is detached on every borrow. With
- * DBCP, c3p0 and Tomcat's pools, the connection is also a proxy that detaches its own calls, such as {@code commit}. A hook or a wrapping
+ * DBCP, c3p0 and Tomcat's pools, the connection is also a proxy, whose own calls follow its {@code Route}. A hook or a wrapping
  * driver keeps all these calls on the handler's thread.
  *
- * <p>MariaDB's driver aborts by sending {@code KILL}, which could hit another session on a new primary. So the fence closes its socket
- * instead. Without the fence, that abort is omitted after a failover: a detached call still fails, and its connection leaves the pool when
- * the driver gives up.
+ * <p>MariaDB's driver aborts by sending {@code KILL}, which could hit another session on a new primary. So if its socket is not known, that
+ * abort is omitted after a failover: a detached call still fails, and its connection leaves the pool when the driver gives up.
  */
 @NullMarked
 package dev.highlander.jdbc.internal.loan;

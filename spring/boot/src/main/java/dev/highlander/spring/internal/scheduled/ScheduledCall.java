@@ -1,6 +1,7 @@
 package dev.highlander.spring.internal.scheduled;
 
 import dev.highlander.Term;
+import dev.highlander.internal.thread.Interrupts;
 import dev.highlander.job.Run;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Subscription;
@@ -98,7 +99,7 @@ final class ScheduledCall implements Runnable {
                 wait();
             } catch (InterruptedException e) {
                 if (caller != null) {
-                    caller.interrupt();
+                    Interrupts.send(caller);
                 }
             }
         }
