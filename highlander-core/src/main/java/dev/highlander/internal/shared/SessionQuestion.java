@@ -1,6 +1,7 @@
 package dev.highlander.internal.shared;
 
 import java.time.Duration;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /** Asks the database about the session of one of the application's connections, or ends that session. */
@@ -90,12 +91,14 @@ public sealed interface SessionQuestion {
     /**
      * Ends the session of a connection that nobody can use any more. The session is over once a later answer is {@link Answer#GONE}.
      *
+     * @param link the fence's lock on the connection's session, if it has one. Without that lock, the number is a stranger's
      * @param borrow when the work got the connection. The caller must know that the server is the same since then. A pool can still have
      *     kept the connection from a former server, so a session that has been busy since before this moment is a stranger's
      * @param abort a statement that began after this moment may be a stranger's, because Pgpool-II gives its sessions to other clients
      * @param needsSimpleQuery whether to leave the session alone rather than risk a failover of Pgpool-II
      */
-    record End(int pid, Moment call, Moment borrow, Moment abort, boolean needsSimpleQuery) implements SessionQuestion {
+    record End(int pid, OptionalLong link, Moment call, Moment borrow, Moment abort, boolean needsSimpleQuery)
+            implements SessionQuestion {
         /**
          * Reads the server's clock first, because a network cut can delay the second query for minutes, and an age in it would then be wrong.
          *
@@ -119,8 +122,17 @@ public sealed interface SessionQuestion {
                             + micros("least(xact_start, query_start)") + " < " + (now - borrowAge) + " then 'UNKNOWN'";
             return Answer.valueOf(
                     asker.valueOf("select case when answer <> 'SILENT' then answer when pg_terminate_backend(" + pid
-                            + ") then 'SILENT' else 'GONE' end from (" + judgement(pid, askerPid, strangers)
+                            + ") then 'SILENT' else 'GONE' end from ("
+                            + judgement(pid, askerPid, lacksLink() + strangers)
                             + ") as judgement(answer)"));
+        }
+
+        private String lacksLink() {
+            return link.isEmpty()
+                    ? ""
+                    : " when not exists (select from pg_catalog.pg_locks where pid = " + pid
+                            + " and locktype = 'advisory' and objsubid = 1 and (classid::int8 << 32 | objid::int8) = "
+                            + link.getAsLong() + ") then 'GONE'";
         }
 
         private static String micros(String timestamp) {

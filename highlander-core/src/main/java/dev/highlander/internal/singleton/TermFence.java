@@ -12,6 +12,7 @@ import dev.highlander.lock.Locks;
 import dev.highlander.lock.Subscription;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -42,9 +43,10 @@ public final class TermFence {
      * The numbers with which a term marks its work.
      *
      * @param ofWork the same for all terms of the key. It is empty by default if the lock store has no identity
+     * @param ofAnyWork the marks by which earlier terms are found. It is empty if {@code ofWork} is, and otherwise includes that
      * @param ofStrictKey the further mark that each transaction gets from the strict fence
      */
-    public record Marks(long ofTerm, long ofNode, OptionalLong ofWork, OptionalLong ofStrictKey) {
+    public record Marks(long ofTerm, long ofNode, OptionalLong ofWork, List<Long> ofAnyWork, OptionalLong ofStrictKey) {
         public boolean isStrict() {
             return ofStrictKey.isPresent();
         }
@@ -110,6 +112,15 @@ public final class TermFence {
 
     public long ageMillis() {
         return TimeUnit.NANOSECONDS.toMillis(locks.time().nanos() - beganNanos);
+    }
+
+    /**
+     * Whether the previous holder may have been cut off, so that a relay may still have one of its statements. False if this node does not
+     * know the previous term, because it would not know of a graceful release either.
+     */
+    public boolean followsFailure() {
+        OptionalLong previous = hold.previousToken();
+        return previous.isPresent() && !hold.hasSeenEndOf(previous.getAsLong());
     }
 
     public boolean isNodeClosed() {
@@ -179,8 +190,14 @@ public final class TermFence {
                         ofTerm,
                         ofNode,
                         scope.identity().isEmpty() ? OptionalLong.empty() : ofWork,
+                        scope.identity().isEmpty() ? List.of() : List.of(ofWork.getAsLong()),
                         OptionalLong.empty()),
-                new Marks(ofTerm, ofNode, ofWork, OptionalLong.of(scope.keyMark(hold.key()))));
+                new Marks(
+                        ofTerm,
+                        ofNode,
+                        ofWork,
+                        List.of(ofWork.getAsLong()),
+                        OptionalLong.of(scope.keyMark(hold.key()))));
     }
 
     private Optional<LockScope> scope() {

@@ -27,7 +27,9 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.FutureTask;
+import java.util.function.LongFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,7 +59,12 @@ final class SessionQuestionTest {
             assertThat(ask(
                             locks,
                             new SessionQuestion.End(
-                                    pid, Moment.ago(Duration.ofDays(1)), Moment.now(), Moment.now(), true)))
+                                    pid,
+                                    OptionalLong.empty(),
+                                    Moment.ago(Duration.ofDays(1)),
+                                    Moment.now(),
+                                    Moment.now(),
+                                    true)))
                     .isEqualTo(Answer.UNKNOWN);
             awaitAnswer(locks, new SessionQuestion.State(pid, Moment.now()), Answer.SILENT);
 
@@ -67,8 +74,31 @@ final class SessionQuestionTest {
             new Thread(statement).start();
             awaitAnswer(locks, new SessionQuestion.State(pid, Moment.now()), Answer.WORKS);
 
-            awaitAnswer(locks, new SessionQuestion.End(pid, Moment.now(), borrow, Moment.now(), true), Answer.GONE);
+            awaitAnswer(
+                    locks,
+                    new SessionQuestion.End(pid, OptionalLong.empty(), Moment.now(), borrow, Moment.now(), true),
+                    Answer.GONE);
             assertThat(statement).failsWithin(Nodes.TIMEOUT);
+        }
+    }
+
+    /** After a switchover, the number of an aborted connection can be that of a stranger's idle session. */
+    @Test
+    void a_session_is_ended_only_if_it_has_the_link_of_the_connection() throws Exception {
+        PostgresServer server = PostgresServer.shared(18);
+        String database = server.newDatabase();
+        try (Locks locks = connect(server.url(database), false);
+                Connection work = server.connect(database)) {
+            ask(locks, OF_OLD_CALL);
+            work.createStatement().execute("select pg_advisory_lock_shared(-7)");
+            int pid = BackendPid.of(work);
+            LongFunction<SessionQuestion> end = link ->
+                    new SessionQuestion.End(pid, OptionalLong.of(link), Moment.now(), Moment.now(), Moment.now(), true);
+
+            awaitAnswer(locks, end.apply(7), Answer.GONE);
+            assertThat(work.isValid(60)).isTrue();
+            awaitAnswer(locks, end.apply(-7), Answer.GONE);
+            assertThat(work.isValid(60)).isFalse();
         }
     }
 
@@ -159,7 +189,7 @@ final class SessionQuestionTest {
             assertThat(end(pid).askPostgres(asker)).isEqualTo(Answer.UNKNOWN);
 
             SessionQuestion ofWatchedCall =
-                    new SessionQuestion.End(pid, Moment.now(), Moment.now(), Moment.now(), false);
+                    new SessionQuestion.End(pid, OptionalLong.empty(), Moment.now(), Moment.now(), Moment.now(), false);
             await().atMost(Nodes.TIMEOUT).until(() -> ofWatchedCall.askPostgres(asker) == Answer.GONE);
         }
     }
@@ -206,9 +236,15 @@ final class SessionQuestionTest {
                 assertThat(ask(locks, new SessionQuestion.State(pid, laterCall)))
                         .isEqualTo(Answer.GONE);
 
-                assertThat(ask(locks, new SessionQuestion.End(pid, laterCall, borrow, Moment.now(), false)))
+                assertThat(ask(
+                                locks,
+                                new SessionQuestion.End(
+                                        pid, OptionalLong.empty(), laterCall, borrow, Moment.now(), false)))
                         .isEqualTo(Answer.GONE);
-                assertThat(ask(locks, new SessionQuestion.End(pid, Moment.now(), borrow, Moment.now(), false)))
+                assertThat(ask(
+                                locks,
+                                new SessionQuestion.End(
+                                        pid, OptionalLong.empty(), Moment.now(), borrow, Moment.now(), false)))
                         .isEqualTo(Answer.UNKNOWN);
                 awaitAnswer(locks, new SessionQuestion.State(pid, Moment.now()), Answer.WORKS);
                 Abort.now(work);
@@ -303,7 +339,7 @@ final class SessionQuestionTest {
 
     /** For a connection that was borrowed, used and aborted just now. */
     static SessionQuestion end(int pid) {
-        return new SessionQuestion.End(pid, Moment.now(), Moment.now(), Moment.now(), true);
+        return new SessionQuestion.End(pid, OptionalLong.empty(), Moment.now(), Moment.now(), Moment.now(), true);
     }
 
     static Locks connect(String url, boolean inTables) {

@@ -1,5 +1,6 @@
 package dev.highlander.listeners;
 
+import static dev.highlander.listeners.ListenerContract.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -99,6 +100,33 @@ class DefaultFenceTest extends FenceFixture {
 
         assertThatThrownBy(() -> write.get(2, TimeUnit.MINUTES)).hasRootCauseInstanceOf(SQLException.class);
         assertThat(bills()).isOne();
+    }
+
+    /** A sidecar may have accepted a write for such a session. */
+    @Test
+    void only_after_a_failure_a_term_ends_the_long_idle_sessions_of_other_nodes_with_its_login() throws Exception {
+        judge.execute("create role night login password 'night'; grant all on orders to night");
+        Holder afterFailure = new Holder("shop", "billing", FenceableLocks.IDENTITY, true);
+        String own = idleSession(afterFailure, url);
+        String ofOtherLogin = idleSession(old, url + "&user=night&password=night");
+        String ofOld = idleSession(old, url);
+        String idle =
+                "select pid::text from pg_stat_activity where datname = current_database() and query like 'update%'"
+                        + " and state = 'idle' and state_change < now() - interval '2 s'";
+        soon().until(() -> judge.queryForList(idle, String.class).size() == 3);
+
+        successor().begin(tied(url), "select 1").commit();
+        assertThat(judge.queryForList(idle, String.class)).containsOnly(own, ofOtherLogin, ofOld);
+        afterFailure.begin(tied(url), "select 1").commit();
+
+        soon().untilAsserted(
+                        () -> assertThat(judge.queryForList(idle, String.class)).containsOnly(own, ofOtherLogin));
+    }
+
+    private String idleSession(Holder holder, String at) throws Exception {
+        Connection connection = holder.begin(tied(at));
+        connection.setAutoCommit(true);
+        return ask(connection, BILL + " returning pg_backend_pid()");
     }
 
     @Test
@@ -238,7 +266,8 @@ class DefaultFenceTest extends FenceFixture {
                 "function pg_advisory_xact_lock_shared(bigint)",
                 "function pg_advisory_unlock_shared(bigint)"
             })
-    void if_the_server_refuses_its_sql_it_is_silent(String revoked) throws Exception {
+    void if_the_server_refuses_its_sql_the_work_goes_on_and_the_log_says_so_for_each_pool(String revoked)
+            throws Exception {
         String role = "refused_" + Integer.toHexString(revoked.hashCode());
         judge.execute("create role " + role + " login password 'x'; grant all on orders to " + role + "; revoke all on "
                 + revoked + " from public");
@@ -253,7 +282,7 @@ class DefaultFenceTest extends FenceFixture {
 
         assertThat(ask(first, "show work_mem")).isEqualTo("7MB");
         assertThat(bills()).isEqualTo(2);
-        assertThat(linesWith(role, "")).isZero();
+        assertThat(linesWith("not fenced", "permission denied")).isEqualTo(2);
     }
 
     @Test

@@ -78,10 +78,21 @@ abstract class FenceFixture {
         }
 
         Holder(String namespace, String key, String identity) {
+            this(namespace, key, identity, false);
+        }
+
+        /** Fake locks know their previous term, but never have a proof of its end. */
+        Holder(String namespace, String key, String identity, boolean followsFailure) {
             CompletableFuture<Term> given = new CompletableFuture<>();
             Highlander node = Highlander.with(FenceableLocks.of(locks, namespace, identity))
                     .whenStuck(WhenStuck.REPORT);
             opened.push(locks);
+            if (followsFailure) {
+                CompletableFuture<Term> earlier = new CompletableFuture<>();
+                try (var _ = node.run(key, earlier::complete)) {
+                    earlier.orTimeout(2, TimeUnit.MINUTES).join();
+                }
+            }
             opened.push(node.run(key, own -> {
                 given.complete(own);
                 new CountDownLatch(1).await();

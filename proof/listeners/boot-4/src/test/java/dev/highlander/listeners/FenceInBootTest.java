@@ -178,6 +178,11 @@ class FenceInBootTest extends FenceFixture {
         Polls polls = start(url, List.of(Polls.class), "source=" + source, "transactional=" + isTransactional)
                 .getBean(Polls.class);
         awaitWait("PgSleep");
+        String locks = "select count(*) from pg_locks join pg_stat_activity using (pid)"
+                + " where locktype = 'advisory' and datname = current_database() and wait_event = 'PgSleep'";
+        assertThat(judge.queryForObject(locks, Integer.class))
+                .as("the link, and the marks")
+                .isEqualTo(isFenced ? 4 : 1);
 
         successor().begin(tied(url), "select 1").commit();
         cancelSleep();

@@ -20,6 +20,9 @@ import dev.highlander.jdbc.internal.connection.KnownDriver;
 import dev.highlander.lock.Loss;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.Driver;
@@ -40,6 +43,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.SimpleDriverDataSource;
 
@@ -90,6 +94,93 @@ class FenceOnMySqlTest extends FenceFixture {
     void a_successor_with_classes_of_its_own_takes_over(Make make, boolean isStrict, boolean oldRunsRelease)
             throws Exception {
         assertTakesOver(newDatabase(make), isStrict, oldRunsRelease, BILL);
+    }
+
+    /** The second host is the same server. */
+    private static String withFailover(String at, String mode) {
+        return at.replaceFirst("//([^/]+)", mode + "//$1,$1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MYSQL, ''", "MARIADB, sequential:", "MARIADB, loadbalance:"})
+    void the_fence_follows_a_driver_with_several_hosts_to_its_next_session(Make make, String mode) throws Exception {
+        String at = newDatabase(make);
+        String withHosts = withFailover(at, mode) + "&failOverReadOnly=false";
+        Connection left = old.begin(TermDataSource.of(pool(org.apache.tomcat.jdbc.pool.DataSource.class, withHosts)));
+        String first = ask(left, "select connection_id()");
+        left.commit();
+        direct(at).execute("kill " + first);
+        assertThatThrownBy(() -> ask(left, "select 1")).isInstanceOf(SQLException.class);
+        left.createStatement().execute(BILL);
+        Connection own = next.begin(tied(withHosts), "select 1");
+
+        next.begin(tied(withHosts), BILL).commit();
+
+        assertThatThrownBy(left::commit).isInstanceOf(SQLException.class);
+        assertThat(billsIn(at)).isOne();
+        assertThat(ask(own, "select 1")).isEqualTo("1");
+        assertThat(linesWith("not fenced", "")).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MYSQL, ''", "MARIADB, sequential:"})
+    void a_term_ends_the_session_that_its_driver_has_replaced(Make make, String mode) throws Exception {
+        String at = newDatabase(make);
+        SilentProxy wire = wire(SERVERS.get(make).port());
+        Connection lost =
+                next.begin(tied(withFailover(at.replace(":" + wire.target(), ":" + wire.port()), mode)), BILL);
+
+        wire.reset(false);
+        assertThatThrownBy(() -> ask(lost, "select 1")).isInstanceOf(SQLException.class);
+        next.begin(tied(at), BILL).commit();
+
+        assertThat(billsIn(at)).isOne();
+    }
+
+    /** The greeting has the number of the session in the four bytes after the server's version. */
+    @ParameterizedTest
+    @CsvSource({"0, true", "2000000000, false"})
+    void a_proxy_may_greet_with_zero_but_not_with_a_number_of_its_own(int greeting, boolean isFenced) throws Exception {
+        String at = newDatabase(Make.MARIADB);
+        String version = direct(at).queryForObject("select version()", String.class);
+        int nextNumber = direct(at).queryForObject("select connection_id()", Integer.class) + 1;
+        SilentProxy wire = wire(SERVERS.get(Make.MARIADB).port());
+        for (int number = nextNumber; number < nextNumber + 20; number++) {
+            wire.replaceInReplies(greeting(version, number), greeting(version, greeting));
+        }
+        String through = at.replace(":" + wire.target(), ":" + wire.port());
+        Connection left = old.begin(tied(through), "select 1");
+        Connection own = next.begin(tied(through), "select 1");
+
+        next.begin(tied(through), BILL).commit();
+
+        assertThat(left.isValid(60)).isNotEqualTo(isFenced);
+        assertThat(own.isValid(60)).isTrue();
+        assertThat(linesWith("not fenced", "ProxySQL")).isEqualTo(isFenced ? 0 : 3);
+    }
+
+    private static byte[] greeting(String version, int number) {
+        return ByteBuffer.allocate(version.length() + 1 + Integer.BYTES)
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .put((version + "\0").getBytes(StandardCharsets.US_ASCII))
+                .putInt(number)
+                .array();
+    }
+
+    @Test
+    void the_log_names_each_data_source_once_whose_writes_are_not_fenced() throws Exception {
+        String at = newDatabase(Make.MYSQL);
+        JdbcTemplate hidden = new JdbcTemplate(TermDataSource.of(new DelegatingDataSource(pool(at))));
+        JdbcTemplate balanced = new JdbcTemplate(tied(withFailover(at, "loadbalance:")));
+        next.asLoop(() -> hidden.queryForList("select 1"));
+        assertThat(linesWith("not fenced", "")).isZero();
+
+        for (JdbcTemplate each : List.of(hidden, hidden, balanced, balanced)) {
+            next.asLoop(() -> each.update(BILL));
+        }
+
+        assertThat(linesWith("not fenced", "wrapper")).isOne();
+        assertThat(linesWith("not fenced", "without loadbalance")).isOne();
     }
 
     /** A session with a named lock would get error 1213 during a change of tables. */
@@ -286,8 +377,9 @@ class FenceOnMySqlTest extends FenceFixture {
         direct(at).execute("grant process on *.* to clerk");
         next.begin(tied(asClerk), "select 1").commit();
         assertThat(linesWith(session, "permission")).isOne();
-        String privilege = make == Make.MYSQL ? "connection_admin, system_user" : "connection admin";
-        direct(at).execute("grant " + privilege + " on *.* to clerk");
+        String privilege = make == Make.MYSQL ? "CONNECTION_ADMIN" : "CONNECTION ADMIN";
+        assertThat(linesWith(session, privilege)).isOne();
+        direct(at).execute("grant " + privilege + (make == Make.MYSQL ? ", system_user" : "") + " on *.* to clerk");
         next.begin(tied(asClerk), "select 1").commit();
 
         assertThat(left.isValid(60)).isFalse();

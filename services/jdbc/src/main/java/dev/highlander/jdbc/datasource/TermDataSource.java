@@ -45,7 +45,7 @@ public final class TermDataSource implements DataSource {
 
     /**
      * Takes connections from {@code source}, which you must still close yourself. On a {@linkplain #isKnownPool known pool}, a call is
-     * made on another thread if nothing else could end it.
+     * made on another thread only if closing the driver's socket could not end it.
      *
      * <p>Code that may depend on its thread is called on the child's thread, so the child ends only if the abort ends its call. That applies
      * to any other source, to a pool with a hook of the application, and to a driver that wraps another.

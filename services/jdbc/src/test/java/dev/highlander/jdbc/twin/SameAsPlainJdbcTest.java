@@ -54,14 +54,19 @@ class SameAsPlainJdbcTest {
                     "On Postgres, a session keeps its link, by which its node can end it after an abort",
                     it -> it.setup.server() == Server.POSTGRES && it.isAbout("locks") && it.ofSingleton.equals("1")),
             new Allowed(
-                    "On Spring Boot's pool, the marks of the key and the term stay until other work gets the session",
+                    "On Spring Boot's pool, the marks of the key, the term and the node stay until other work gets the session",
                     it -> it.setup.pool() == Pool.HIKARI_OF_BOOT
                             && it.isAbout("locks")
                             && !it.note.isOfRequest()
-                            && it.ofSingleton.equals("3")),
+                            && it.ofSingleton.equals("4")),
             new Allowed(
                     "A read in a transaction is marked, because a write may follow",
                     it -> !it.setup.autoCommit() && it.isAbout("locks") && !it.note.isOfRequest()),
+            new Allowed(
+                    "A term's first borrow of a connection begins with a query, which finds no rows",
+                    it -> it.note.borrower().contains("first")
+                            && it.isAbout("found_rows")
+                            && it.ofSingleton.equals("0")),
             new Allowed(
                     "On MySQL and MariaDB, the statement that removes the marks is the last one of a loan",
                     it -> it.note.isOfRequest() && (it.isAbout("row_count") || it.isAbout("warning_count"))));

@@ -59,7 +59,10 @@ enum Server {
                 : "select count(*) from information_schema.processlist where db = database() and info like 'update %'";
     }
 
-    /** Queries for what a borrower can inherit. The first one reads what any other query would overwrite. */
+    /**
+     * Queries for what a borrower can inherit. The first one reads what any other query would overwrite. A user variable that
+     * is null, as the fence leaves its own, reads like one that was never set.
+     */
     List<String> state() {
         if (this == POSTGRES) {
             return List.of(
@@ -75,7 +78,7 @@ enum Server {
                         + " last_insert_id() as last_insert_id, @@autocommit as autocommit, @@sql_mode as sql_mode",
                 this == MYSQL
                         ? "select variable_name from performance_schema.user_variables_by_thread"
-                                + " where thread_id = ps_current_thread_id() order by 1"
-                        : "select variable_name from information_schema.user_variables order by 1");
+                                + " where thread_id = ps_current_thread_id() and variable_value is not null order by 1"
+                        : "select variable_name from information_schema.user_variables where variable_value is not null order by 1");
     }
 }

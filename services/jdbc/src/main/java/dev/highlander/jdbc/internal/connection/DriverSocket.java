@@ -2,9 +2,11 @@ package dev.highlander.jdbc.internal.connection;
 
 import java.io.IOException;
 import java.lang.reflect.Field;
+import java.lang.reflect.Proxy;
 import java.net.Socket;
 import java.sql.Connection;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -22,28 +24,55 @@ public final class DriverSocket {
 
     private final Socket socket;
 
+    /** Whether the driver connects again when this socket fails, inside the call that has failed. */
+    private final boolean reconnects;
+
     /** Several threads may share a connection. */
     private int armedCalls;
 
     private boolean isArmed;
 
-    private DriverSocket(Socket socket) {
+    private DriverSocket(Socket socket, boolean reconnects) {
         this.socket = socket;
+        this.reconnects = reconnects;
     }
 
-    /** Null if this version of the driver keeps its socket elsewhere, or if its module hides it. */
+    /** Null if this version of the driver keeps its socket elsewhere, if its module hides it, or if it also has one to a replica. */
     public static @Nullable DriverSocket of(KnownDriver kind, Connection driver) {
+        boolean hasHosts = kind == KnownDriver.MARIADB && read(driver, List.of("client", "currentClient")) != null;
         List<String> path = switch (kind) {
             case POSTGRES -> List.of("queryExecutor", "pgStream", "connection");
             case MYSQL -> List.of("session", "protocol", "socketConnection", "mysqlSocket");
-            case MARIADB -> List.of("client", "socket");
+            case MYSQL_FAILOVER ->
+                List.of("currentConnection", "session", "protocol", "socketConnection", "mysqlSocket");
+            case MARIADB -> hasHosts ? List.of("client", "currentClient", "socket") : List.of("client", "socket");
             case H2 -> List.of();
         };
-        Object found = driver;
+        boolean hasReplicas = hasHosts && read(driver, List.of("client", "primaryClient")) != null;
+        return !hasReplicas && read(ownerOf(driver), path) instanceof Socket socket
+                ? new DriverSocket(socket, hasHosts || kind == KnownDriver.MYSQL_FAILOVER)
+                : null;
+    }
+
+    /**
+     * Returns the object that has the fields of {@code connection}, which for most is the connection itself. Unlike Connector/J's proxy for
+     * several hosts, it answers {@code hashCode} without waiting for a call in progress.
+     */
+    public static Object ownerOf(Connection connection) {
+        if (connection instanceof Proxy) {
+            return Proxy.getInvocationHandler(connection);
+        }
+        return connection.getClass().getName().equals("com.mysql.cj.jdbc.ha.MultiHostMySQLConnection")
+                ? Objects.requireNonNullElse(read(connection, "thisAsProxy"), connection)
+                : connection;
+    }
+
+    private static @Nullable Object read(Object owner, List<String> path) {
+        Object found = owner;
         for (String name : path) {
             found = found == null ? null : read(found, name);
         }
-        return found instanceof Socket socket ? new DriverSocket(socket) : null;
+        return found;
     }
 
     private static @Nullable Object read(Object owner, String name) {
@@ -62,9 +91,18 @@ public final class DriverSocket {
         return socket.getLocalPort();
     }
 
-    /** Whether {@link #abort} is known to end each read and write. The close of a class from a socket factory is untested. */
+    public boolean isClosed() {
+        return socket.isClosed();
+    }
+
+    /** Whether the driver has gone on to another socket, and so to another session, perhaps on another server. */
+    public boolean isReplacedIn(KnownDriver kind, Connection driver) {
+        return socket.isClosed() && of(kind, driver) instanceof DriverSocket present && !present.socket.equals(socket);
+    }
+
+    /** Whether {@link #abort} is known to end each call. The close of a class from a socket factory is untested. */
     public boolean endsCalls() {
-        return Socket.class.getModule().equals(socket.getClass().getModule());
+        return !reconnects && Socket.class.getModule().equals(socket.getClass().getModule());
     }
 
     /** Arms the socket for one call, after which {@link #endCall} must follow. */

@@ -21,6 +21,8 @@ public enum KnownDriver {
             "setQueryTimeout",
             "getGeneratedKeys"),
     MYSQL("com.mysql.", "cj.jdbc.ConnectionImpl", "getQueryTimeout", "setQueryTimeout"),
+    /** Connector/J's connection for a URL with several hosts. It replaces its session after a failure, even inside a getter. */
+    MYSQL_FAILOVER("com.mysql.", "cj.jdbc.JdbcConnection"),
     MARIADB("org.mariadb.", "jdbc.Connection", "isReadOnly", "getQueryTimeout", "setQueryTimeout"),
     H2("org.h2.", "jdbc.JdbcConnection", "getWarnings");
 
@@ -62,13 +64,18 @@ public enum KnownDriver {
         this.localMethods = Set.of(localMethods);
     }
 
-    /** Empty for a wrapper, and for a driver's special connections, such as those that choose among several hosts. */
+    /** Empty for a wrapper, and for a driver's special connections, such as those that balance their load. */
     public static Optional<KnownDriver> of(Connection connection) {
         return Stream.of(values()).filter(each -> each.isOwn(connection)).findAny();
     }
 
     public boolean isOwn(Connection connection) {
-        return connectionName.equals(connection.getClass().getName());
+        return this == MYSQL_FAILOVER
+                ? DriverSocket.ownerOf(connection)
+                        .getClass()
+                        .getName()
+                        .equals("com.mysql.cj.jdbc.ha.FailoverConnectionProxy")
+                : connectionName.equals(connection.getClass().getName());
     }
 
     public static boolean anyContains(String className) {
@@ -105,6 +112,6 @@ public enum KnownDriver {
 
     /** Whether this method of a connection or a statement never reaches the server. The close of a connection is not meant. */
     public boolean isLocal(String method) {
-        return LOCAL_IN_ALL.contains(method) || localMethods.contains(method);
+        return this != MYSQL_FAILOVER && (LOCAL_IN_ALL.contains(method) || localMethods.contains(method));
     }
 }

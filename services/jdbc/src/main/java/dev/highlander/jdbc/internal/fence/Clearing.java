@@ -86,7 +86,7 @@ final class Clearing {
         Subscription report = null;
         try {
             while (true) {
-                List<Leftover> left = session.list(driver, marks, fence.ageMillis(), links);
+                List<Leftover> left = session.list(driver, marks, fence, links);
                 if (left.isEmpty()) {
                     return;
                 }
@@ -98,6 +98,10 @@ final class Clearing {
                             : end(driver, session, fence, marks.isStrict(), each);
                     if (ending == Ending.SIGNALLED) {
                         signalled.add(each.id());
+                    }
+                    if (each.isIdle()) {
+                        waits |= ending == Ending.NEEDLESS; // it may have got its write meanwhile
+                        continue;
                     }
                     boolean isStuck = !isEnding(ending) || System.nanoTime() - began > PATIENCE_NANOS;
                     if (marks.isStrict()) {
@@ -124,7 +128,7 @@ final class Clearing {
     /** Tells the sessions of earlier terms to end, but does not wait for them. So the connection does not count as cleared. */
     static void runWithoutWaiting(Connection driver, SessionMarks session, TermFence fence, Marks marks)
             throws SQLException {
-        List<Leftover> left = session.list(driver, marks, fence.ageMillis(), List.of());
+        List<Leftover> left = session.list(driver, marks, fence, List.of());
         if (fence.excludesSuccessor()) {
             endOrWarn(driver, session, fence, marks.isStrict(), left);
         }
@@ -133,7 +137,7 @@ final class Clearing {
     /** Returns whether the session with {@code link} is gone, or has been told to end. */
     static boolean endAbandoned(Connection driver, SessionMarks session, TermFence fence, long link)
             throws SQLException {
-        return endOrWarn(driver, session, fence, false, session.list(driver, null, 0, List.of(link)));
+        return endOrWarn(driver, session, fence, false, session.list(driver, null, fence, List.of(link)));
     }
 
     private static boolean endOrWarn(
@@ -142,7 +146,7 @@ final class Clearing {
         boolean hasEndedAll = true;
         for (Leftover each : left) {
             Ending ending = end(driver, session, fence, isStrict, each);
-            if (!isEnding(ending)) {
+            if (!isEnding(ending) && !each.isIdle()) {
                 hasEndedAll = false;
                 warnOnce(fence, each, ending);
             }
@@ -162,6 +166,8 @@ final class Clearing {
             String ended = fence.key() + ": ended the database session " + leftover.id() + ", because ";
             if (leftover.isAbandoned()) {
                 LoanLog.LOG.log(Level.INFO, ended + "this node had aborted or lost its connection.");
+            } else if (leftover.isIdle()) {
+                LoanLog.LOG.log(Level.INFO, ended + "a holder that has failed could still send a write to it.");
             } else {
                 String hint =
                         " If no holder has failed, a second deployment may use this database with the same namespace:"
@@ -199,7 +205,7 @@ final class Clearing {
                     case SIGNALLED, NEEDLESS -> ", which was told to end but has not.";
                     case FORBIDDEN ->
                         ", which this login has no permission to end. End the session yourself. For the next time, grant pg_signal_backend on Postgres,"
-                                + " which does not cover a superuser's session, or CONNECTION_ADMIN on MySQL and MariaDB.";
+                                + " which does not cover a superuser's session, CONNECTION_ADMIN on MySQL, or CONNECTION ADMIN on MariaDB.";
                     case BEHIND_OTHER_PGPOOL ->
                         ", which came by another route, so that its end could make a Pgpool-II drop the primary."
                                 + " End the session by the route that it has used.";

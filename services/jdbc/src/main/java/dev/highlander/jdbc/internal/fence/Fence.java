@@ -8,6 +8,7 @@ import dev.highlander.jdbc.internal.connection.DriverSocket;
 import dev.highlander.jdbc.internal.connection.KnownDriver;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.OptionalLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
@@ -56,16 +57,17 @@ public final class Fence {
             boolean lendsToAnyThread,
             boolean seesAllBorrows) {}
 
-    private record Session(Connection driver, SessionMarks marks) {}
-
     private final TermFence term;
     private final Marks marks;
     private final Origin origin;
     private final Clearing clearing;
     private final Check check;
 
-    /** Only this session may get marks that outlast a transaction, because only of this one is it known when other work gets it. */
-    private final @Nullable Session pooled;
+    /**
+     * Only this session may get marks that outlast a transaction, because only of this one is it known when other work gets it. It changes if
+     * the driver reconnects, but never to null.
+     */
+    private volatile @Nullable Session pooled;
 
     /** Whether the marks stay on the session after the loan. MySQL can't tell whether a marked session is idle in its pool. */
     private final boolean keepsMarks;
@@ -94,26 +96,21 @@ public final class Fence {
         this.origin = origin;
         this.check = check;
         this.clearing = new Clearing(fence, marks, term, check);
-        this.pooled = sessionOf(origin.pooled);
+        this.pooled = Session.of(origin.pooled);
         this.keepsMarks = origin.seesAllBorrows
                 && pooled != null
-                && pooled.marks instanceof PostgresMarks
-                && pooled.driver.equals(
-                        Abort.driverOf(origin.handle)); // removeMarks does not look behind a tracing driver
+                && pooled.marks() instanceof PostgresMarks
+                && pooled.driver()
+                        .equals(Abort.driverOf(origin.handle)); // removeMarks does not look behind a tracing driver
         this.hasConnected = pooled != null;
         if (keepsMarks && pooled != null) {
-            pooled.marks.isContested = false;
+            pooled.marks().isContested = false;
         }
-    }
-
-    private static @Nullable Session sessionOf(@Nullable Connection driver) {
-        SessionMarks marks = driver == null ? null : SessionMarks.of(driver);
-        return driver == null || marks == null ? null : new Session(driver, marks);
     }
 
     /** Whether {@code connection}, which must not be a lazy one, leads to a driver for Postgres, MySQL or MariaDB. */
     public static boolean supports(Connection connection) {
-        return sessionOf(KnownDriver.unwrapAny(connection)) != null;
+        return Session.of(KnownDriver.unwrapAny(connection)) != null;
     }
 
     /** Null unless {@code driver} is the own connection of a driver whose socket can be reached. */
@@ -162,10 +159,25 @@ public final class Fence {
         if (pooled == null) {
             return false;
         }
-        return (pooled.marks.isMarked() && !pooled.marks.has(marks))
-                || (isActive
-                        && (clearing.isNeeded(pooled.marks) || (keepsMarks && lacksSessionMarks(pooled)))
-                        && isIdle(pooled));
+        boolean hasStep = isActive
+                ? clearing.isNeeded(pooled.marks()) || (keepsMarks && lacksSessionMarks(pooled))
+                : lacksLink(pooled);
+        return (pooled.marks().isMarked() && !pooled.marks().has(marks)) || (hasStep && pooled.isIdle());
+    }
+
+    /** Work that is not fenced can still lose its connection. On MySQL it gets no link, because none may outlive its loan. */
+    private static boolean lacksLink(Session session) {
+        return session.marks() instanceof PostgresMarks && session.marks().support == SessionMarks.Support.UNKNOWN;
+    }
+
+    /** Empty unless the session is on Postgres, and its server has accepted the link. */
+    public OptionalLong link() {
+        Session session = latest == null ? pooled : latest;
+        return session != null
+                        && session.marks() instanceof PostgresMarks
+                        && session.marks().isFenced(false)
+                ? OptionalLong.of(session.marks().link)
+                : OptionalLong.empty();
     }
 
     /** Runs at the borrow, because the application may use the driver's own API, such as {@code COPY}, before any statement. */
@@ -173,14 +185,16 @@ public final class Fence {
         if (pooled == null) {
             return;
         }
-        if (isActive && isIdle(pooled)) {
+        if (isActive && pooled.isIdle()) {
             clear(pooled);
             if (keepsMarks && lacksSessionMarks(pooled)) {
                 markSession(pooled);
             }
+        } else if (lacksLink(pooled) && pooled.isIdle()) {
+            pooled.marks().admit(pooled.driver(), false);
         }
-        if (!pooled.marks.has(marks)) {
-            pooled.marks.unmark(pooled.driver);
+        if (!pooled.marks().has(marks)) {
+            pooled.marks().unmark(pooled.driver());
         }
     }
 
@@ -195,9 +209,10 @@ public final class Fence {
         }
         lock.lock();
         try {
+            followDriver();
             if (!isActive) {
                 if (pooled != null && call != Call.COMMIT && call != Call.ROLLBACK) {
-                    pooled.marks.unmark(pooled.driver);
+                    pooled.marks().unmark(pooled.driver());
                 }
                 return null;
             }
@@ -220,19 +235,35 @@ public final class Fence {
         }
     }
 
+    /** Returns whether the driver has replaced its session. The server may not have heard that the former one is closed. */
+    private boolean followDriver() {
+        Session former = pooled;
+        Session present = former != null && former.isReplaced() ? Session.of(former.driver()) : null;
+        if (present == null) {
+            return false;
+        }
+        abandonIfClosed();
+        pooled = present;
+        latest = latest == null ? null : present;
+        return true;
+    }
+
     private @Nullable DriverSocket beforeStatement(String sql, boolean isBatch) throws SQLException {
         hasConnected = true;
         Session session = session();
         if (session == null || !prepare(session, sql)) {
             return null;
         }
+        if (followDriver()) { // Connector/J may return to its first host after any statement, also after the mark
+            return beforeStatement(sql, isBatch);
+        }
         check.ensureNoSuccessor();
-        if (!session.driver.getAutoCommit()) {
+        if (!session.driver().getAutoCommit()) {
             return null;
         }
         // A single statement of this kind ends by itself, so it leaves nothing that would have to be found.
-        boolean endsByItself = !isBatch && session.marks instanceof PostgresMarks && isIdle(session);
-        return endsByItself || (session.marks.isOwn && canFindLater(session)) ? session.marks.socket : null;
+        boolean endsByItself = !isBatch && session.marks() instanceof PostgresMarks && session.isIdle();
+        return endsByItself || (session.marks().isOwn && canFindLater(session)) ? session.marks().socket : null;
     }
 
     /** A transaction is still unmarked if it has written only by {@code COPY}, for example. */
@@ -241,20 +272,23 @@ public final class Fence {
         if (session == null) {
             return null;
         }
-        if (!session.driver.getAutoCommit() && session.marks.stateOf(session.driver) == TransactionState.OPEN) {
+        // MariaDB's driver can replay a transaction on a new session.
+        boolean hasMoved = session.equals(pooled) && transaction != null && !session.equals(transaction);
+        if (!session.driver().getAutoCommit()
+                && (hasMoved || session.marks().stateOf(session.driver()) == TransactionState.OPEN)) {
             prepare(session, "");
         }
         if (!session.equals(transaction)) {
             return null;
         }
         check.ensureNoSuccessor();
-        return canFindLater(session) ? session.marks.socket : null;
+        return canFindLater(session) ? session.marks().socket : null;
     }
 
     /** Clears and marks as far as {@code sql} needs that, and returns whether the fence covers the session. */
     private boolean prepare(Session session, String sql) throws SQLException {
         latest = session;
-        TransactionState state = session.marks.stateOf(session.driver);
+        TransactionState state = session.marks().stateOf(session.driver());
         if (state == TransactionState.IDLE) {
             transaction = null;
         } else if (state == TransactionState.FAILED) {
@@ -263,62 +297,76 @@ public final class Fence {
             return true;
         }
         // The Postgres driver may also be in that mode inside a transaction of JTA.
-        boolean isAutoCommit = state == TransactionState.IDLE && session.driver.getAutoCommit();
+        boolean isAutoCommit =
+                state == TransactionState.IDLE && session.driver().getAutoCommit();
         boolean mustLead =
-                !isAutoCommit && session.marks instanceof PostgresMarks && LeadingSql.mustPrecedeQueries(sql);
+                !isAutoCommit && session.marks() instanceof PostgresMarks && LeadingSql.mustPrecedeQueries(sql);
         boolean mayQuery = state == TransactionState.IDLE || !mustLead;
         if (mayQuery) {
             clear(session);
         }
-        if (!session.marks.isFenced(marks.isStrict())) {
+        if (!isFenced(session)) {
             return false;
         }
-        // A read-only transaction locks no rows. A mark would move it from a replica to the primary, or stay on that
-        // replica.
-        boolean needsMarks = isAutoCommit || marks.isStrict() || !session.marks.isKnownToBeReadOnly(session.driver);
+        // A read-only transaction locks no rows, and a mark could move it from a replica to the primary.
+        boolean needsMarks =
+                isAutoCommit || marks.isStrict() || !session.marks().isKnownToBeReadOnly(session.driver());
         if (needsMarks && mayQuery && lacksSessionMarks(session) && needsSessionMarks(session, isAutoCommit, sql)) {
             check.ensureNoSuccessor(); // not for safety: a woken process has no time to wait for the server
             markSession(session);
+        } else if (pooled == null
+                && session.marks() instanceof MySqlMarks
+                && needsMarks
+                && needsSessionMarks(session, isAutoCommit, sql)) {
+            Unfenced.report(origin.source, marks.isStrict(), Unfenced.Cause.HIDDEN_POOL);
         }
         if (!isAutoCommit && !mustLead) {
             transactionHasMarks = false;
-            if (needsMarks && session.marks instanceof PostgresMarks postgres) {
+            if (needsMarks && session.marks() instanceof PostgresMarks postgres) {
                 check.ensureNoSuccessor();
                 boolean sessionHasMarks = session.equals(pooled) && postgres.has(marks);
                 postgres.attempt(
-                        session.driver,
+                        session.driver(),
                         marks.isStrict(),
-                        () -> transactionHasMarks = postgres.markTransaction(session.driver, marks, sessionHasMarks));
+                        () -> transactionHasMarks = postgres.markTransaction(session.driver(), marks, sessionHasMarks));
             }
             marksFollowSavepoint = transactionHasMarks && state == TransactionState.OPEN;
             mayHaveLostMarks = false;
             transaction = session;
         }
-        return session.marks.isFenced(marks.isStrict());
+        return isFenced(session);
+    }
+
+    /** Reports a session that is not, unless its probe is still to come. */
+    private boolean isFenced(Session session) {
+        boolean isFenced = session.marks().isFenced(marks.isStrict());
+        if (!isFenced && session.marks().support != SessionMarks.Support.UNKNOWN) {
+            Unfenced.report(origin.source, marks.isStrict(), session.marks().whyUnfenced);
+        }
+        return isFenced;
     }
 
     private void markSession(Session session) throws SQLException {
-        session.marks.attempt(session.driver, marks.isStrict(), () -> session.marks.mark(session.driver, marks));
+        session.marks()
+                .attempt(
+                        session.driver(),
+                        marks.isStrict(),
+                        () -> session.marks().mark(session.driver(), marks));
     }
 
     private void clear(Session session) throws SQLException {
         latest = session;
-        if (clearing.isNeeded(session.marks)) {
-            clearing.run(session.driver, session.marks);
-        }
-        if (marks.isStrict() && !session.marks.isFenced(true)) {
-            Unfenced.report(
-                    origin.source,
-                    "its server has neither the advisory locks of Postgres nor the named locks of MySQL");
+        if (clearing.isNeeded(session.marks())) {
+            clearing.run(session.driver(), session.marks());
         }
     }
 
     private boolean lacksSessionMarks(Session session) throws SQLException {
-        return !session.marks.has(marks)
+        return !session.marks().has(marks)
                 && session.equals(pooled)
-                && session.marks.isOwn
-                && session.marks.isFenced(marks.isStrict())
-                && session.marks.canUse(session.driver, marks);
+                && session.marks().isOwn
+                && session.marks().isFenced(marks.isStrict())
+                && session.marks().canUse(session.driver(), marks);
     }
 
     /** Marks that have to be removed cost two round trips, so a read gets none, and a transaction on Postgres gets its own. */
@@ -326,26 +374,22 @@ public final class Fence {
         if (keepsMarks) {
             return true;
         }
-        return isAutoCommit ? !QUERY.matcher(sql).lookingAt() : !(session.marks instanceof PostgresMarks);
+        return isAutoCommit ? !QUERY.matcher(sql).lookingAt() : !(session.marks() instanceof PostgresMarks);
     }
 
     /** A reset is lost in a network cut, whereas an ordinary close is sent again. So it would leave rows locked unless this node follows up. */
     private boolean canFindLater(Session session) {
-        return canEndLater(session) && session.marks.hasLink();
+        return canEndLater(session) && session.marks().hasLink();
     }
 
     private boolean canEndLater(Session session) {
-        return origin.lendsToAnyThread && session.marks.mayEndOwn;
-    }
-
-    private static boolean isIdle(Session session) throws SQLException {
-        return session.marks.stateOf(session.driver) == TransactionState.IDLE;
+        return origin.lendsToAnyThread && session.marks().mayEndOwn;
     }
 
     private boolean hasMarksToRemove() {
         return !isFinished
                 && pooled != null
-                && pooled.marks.isMarked()
+                && pooled.marks().isMarked()
                 && (!keepsMarks || hasUnseenTransaction(pooled));
     }
 
@@ -355,7 +399,7 @@ public final class Fence {
      */
     private boolean hasUnseenTransaction(Session session) {
         try {
-            return transaction == null && !isIdle(session);
+            return transaction == null && !session.isIdle();
         } catch (SQLException e) {
             return true;
         }
@@ -371,16 +415,17 @@ public final class Fence {
         if (isFinished) {
             return;
         }
+        followDriver();
         boolean removesMarks = hasMarksToRemove() || !returnsToPool;
         isFinished = true;
         handTransactionOn();
-        if (pooled != null && removesMarks && pooled.marks.isMarked()) {
+        if (pooled != null && removesMarks && pooled.marks().isMarked()) {
             beforeRemoval.run();
-            boolean isOpen = pooled.marks.unmark(pooled.driver);
+            boolean isOpen = pooled.marks().unmark(pooled.driver());
             // A successor may have listed the session before the marks were gone, and would then end the next
             // borrower's work.
             if (isOpen && returnsToPool && !term.excludesSuccessor()) {
-                Abort.closeQuietly(pooled.driver);
+                Abort.closeQuietly(pooled.driver());
             }
         }
         if (abandonIfClosed() && returnsToPool && pooled != null) {
@@ -391,28 +436,32 @@ public final class Fence {
     /** Some pools let the next borrower continue an open transaction. The strict fence assumes that JTA commits it instead. */
     private void handTransactionOn() {
         Session open = transaction;
-        if (open != null && transactionHasMarks && !marks.isStrict() && open.marks instanceof PostgresMarks postgres) {
+        if (open != null
+                && transactionHasMarks
+                && !marks.isStrict()
+                && open.marks() instanceof PostgresMarks postgres) {
             try {
-                if (postgres.stateOf(open.driver) == TransactionState.OPEN) {
-                    postgres.handTransactionOn(open.driver);
+                if (postgres.stateOf(open.driver()) == TransactionState.OPEN) {
+                    postgres.handTransactionOn(open.driver());
                 }
             } catch (SQLException e) {
-                Abort.closeQuietly(open.driver);
+                Abort.closeQuietly(open.driver());
             }
         }
     }
 
     /** If the driver has closed its connection, the server may not have heard of it, so this node ends the session. Returns whether it has. */
     public boolean abandonIfClosed() {
-        Session session = latest == null && isActive ? pooled : latest;
-        if (session == null || !Abort.hasClosed(session.driver)) {
+        Session session = latest == null ? pooled : latest;
+        if (session == null || !session.isClosed()) {
             return false;
         }
-        if (session.marks.isFenced(marks.isStrict()) && !session.marks.isAbandoned.getAndSet(true)) {
-            AbandonedSessions.add(term.key(), session.marks.link);
-            DriverSocket socket = session.marks.socket;
+        if (session.marks().isFenced(marks.isStrict())
+                && !session.marks().isAbandoned.getAndSet(true)) {
+            AbandonedSessions.add(term.key(), session.marks().link);
+            DriverSocket socket = session.marks().socket;
             if (socket != null && socket.wasReset() && origin.source != null && canEndLater(session)) {
-                AbandonedSessions.endSoon(origin.source, term, session.marks.link);
+                AbandonedSessions.endSoon(origin.source, term, session.marks().link);
             }
         }
         return true;
@@ -436,15 +485,9 @@ public final class Fence {
         if (isFencedBehind()) {
             return null;
         }
-        Session session = sessionOf(KnownDriver.unwrapAny(origin.handle));
-        if (marks.isStrict() && !origin.handle.isClosed()) {
-            if (session == null) {
-                Unfenced.report(
-                        origin.source,
-                        "its connections do not unwrap to those of a driver for Postgres, MySQL or MariaDB");
-            } else if (session.marks instanceof MySqlMarks) {
-                Unfenced.report(origin.source, "its pool is unknown or hidden by a wrapper");
-            }
+        Session session = Session.of(KnownDriver.unwrapAny(origin.handle));
+        if (session == null && !origin.handle.isClosed()) {
+            Unfenced.reportDriver(origin.source, marks.isStrict());
         }
         return session;
     }

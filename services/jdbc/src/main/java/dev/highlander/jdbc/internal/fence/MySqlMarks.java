@@ -2,6 +2,7 @@ package dev.highlander.jdbc.internal.fence;
 
 import static java.util.stream.Collectors.joining;
 
+import dev.highlander.internal.singleton.TermFence;
 import dev.highlander.internal.singleton.TermFence.Marks;
 import dev.highlander.jdbc.internal.connection.Getters;
 import dev.highlander.jdbc.internal.connection.KnownDriver;
@@ -24,33 +25,32 @@ final class MySqlMarks extends SessionMarks {
     private static final int NO_SUCH_SESSION = 1094;
     private static final int NOT_PERMITTED = 1095;
 
-    private static final String CERTAIN = "true";
-    private static final String UNCERTAIN = "false";
+    /** MySQL Router greets its clients with this number. It passes a {@code KILL} on, and does not share a session with a named lock. */
+    private static final long NUMBER_OF_ROUTER = 0;
 
-    private final KnownDriver kind;
     private volatile int database;
 
     /** With replicas in its URL, MariaDB's driver has a second session, which it uses while the connection is read-only. */
     private volatile boolean hasReplicaSession;
 
-    /** The session that has last got the marks. */
-    private volatile long markedNumber = -1;
+    /** The number of the session that gets the marks. */
+    private volatile long number = -1;
 
     private volatile boolean isUnmarking;
     private volatile long unmarkedNanos = System.nanoTime();
 
     MySqlMarks(KnownDriver kind, Connection driver) {
         super(kind, driver);
-        this.kind = kind;
     }
 
     /** A proxy that invents the numbers of sessions may share them among clients, and may take a {@code KILL} for one of its own. */
     @Override
     void probe(Connection driver) throws SQLException {
-        long number = numberOf(driver);
+        long greeting = greetingOf(driver);
         boolean hasOwnNumber = query(driver, "select connection_id(), database()", row -> {
                     database = Objects.hashCode(row.getString(2));
-                    return row.getLong(1) == number;
+                    number = row.getLong(1);
+                    return greeting == number || greeting == NUMBER_OF_ROUTER;
                 })
                 .contains(true);
         DatabaseMetaData server = driver.getMetaData();
@@ -60,12 +60,13 @@ final class MySqlMarks extends SessionMarks {
             isOwn = true;
             mayEndOwn = true;
         }
+        whyUnfenced = hasOwnNumber ? Unfenced.Cause.OLD_MYSQL : Unfenced.Cause.PROXY;
         support = isOwn ? Support.FULL : Support.MISSING;
     }
 
-    private long numberOf(Connection driver) {
+    private long greetingOf(Connection driver) {
         String getter = kind == KnownDriver.MARIADB ? "getThreadId" : "getId";
-        return Getters.LENIENT.value(driver, getter) instanceof Long number ? number : -1;
+        return Getters.LENIENT.value(driver, getter) instanceof Long known ? known : -1;
     }
 
     /** Before MySQL 5.7, a second lock releases the first, which may be the application's. */
@@ -114,7 +115,9 @@ final class MySqlMarks extends SessionMarks {
             remove(driver, from);
         }
         if (to != null) {
-            markedNumber = numberOf(driver);
+            if (hasReplicaSession) {
+                number = greetingOf(driver); // the probe may have reached the replica
+            }
             evaluate(driver, inOrder(to).stream().map(this::lock).toList());
         }
     }
@@ -156,51 +159,65 @@ final class MySqlMarks extends SessionMarks {
         return "release_lock(" + name(mark, "connection_id()") + ")";
     }
 
-    private String has(long mark) {
-        return "(is_used_lock(" + name(mark, "id") + ") is not null)";
+    private String has(long mark, String session) {
+        return "(is_used_lock(" + name(mark, session) + ") is not null)";
+    }
+
+    private String hasAny(List<Long> marks, String session) {
+        return marks.stream().map(each -> " or " + has(each, session)).collect(joining("", "(false", ")"));
     }
 
     private String name(long mark, String session) {
         return "concat('highlander " + Long.toHexString(mark ^ database) + " ', " + session + ")";
     }
 
+    @Override
+    List<Leftover> list(Connection driver, @Nullable Marks marks, TermFence term, List<Long> links)
+            throws SQLException {
+        long beganNanos = System.nanoTime();
+        return query(
+                driver,
+                "select id, " + hasAny(links, "id")
+                        + " from information_schema.processlist where id <> connection_id() and "
+                        + isLeft(marks, links, "id"),
+                row -> {
+                    long id = row.getLong(1);
+                    boolean isAbandoned = row.getBoolean(2);
+                    boolean mayBeOwn = !isAbandoned && wasUnmarkedSince(beganNanos, id);
+                    return new Leftover(
+                            id,
+                            mayBeOwn ? "false" : isLeft(marks, links, Long.toString(id)),
+                            isAbandoned,
+                            false,
+                            false);
+                });
+    }
+
     /**
      * A query can't read two locks at one instant. The {@code case} makes it read the key's mark first, so it mistakes a session of this node
      * for another node's only if that session loses its marks in between.
      */
-    @Override
-    List<Leftover> list(Connection driver, @Nullable Marks marks, long termAgeMillis, List<Long> links)
-            throws SQLException {
-        String isAbandoned = links.stream().map(each -> " or " + has(each)).collect(joining("", "(false", ")"));
-        String isOfOtherNode = marks == null || marks.ofWork().isEmpty()
+    private String isLeft(@Nullable Marks marks, List<Long> links, String session) {
+        String isOfOtherNode = marks == null
                 ? "false"
-                : "case when " + has(marks.ofWork().getAsLong()) + " then not " + has(marks.ofNode()) + " end";
-        long beganNanos = System.nanoTime();
-        return query(
-                driver,
-                "select id, " + isAbandoned + " from information_schema.processlist where id <> connection_id() and ("
-                        + isAbandoned + " or " + isOfOtherNode + ")",
-                row -> {
-                    boolean isCertain = row.getBoolean(2) || !wasUnmarkedSince(beganNanos, row.getLong(1));
-                    return new Leftover(row.getLong(1), isCertain ? CERTAIN : UNCERTAIN, row.getBoolean(2), false);
-                });
+                : "case when " + hasAny(marks.ofAnyWork(), session) + " then not " + has(marks.ofNode(), session)
+                        + " end";
+        return "(" + hasAny(links, session) + " or " + isOfOtherNode + ")";
     }
 
     /** The number may also be that of a session on another server, so the next list decides. */
-    private static boolean wasUnmarkedSince(long nanos, long number) {
+    private static boolean wasUnmarkedSince(long nanos, long id) {
         return all().stream()
                 .anyMatch(each -> each instanceof MySqlMarks own
-                        && own.markedNumber == number
+                        && own.number == id
                         && (own.isUnmarking || own.unmarkedNanos - nanos >= 0));
     }
 
+    /** The server tests the marks again, because the driver may have gone on to another server, where the number is a stranger's. */
     @Override
     Ending end(Connection driver, Leftover leftover) throws SQLException {
-        if (leftover.condition().equals(UNCERTAIN)) {
-            return Ending.NEEDLESS;
-        }
         try {
-            execute(driver, "kill " + leftover.id());
+            execute(driver, "kill if(" + leftover.condition() + ", " + leftover.id() + ", 0)");
             return Ending.SIGNALLED;
         } catch (SQLException e) {
             return switch (e.getErrorCode()) {

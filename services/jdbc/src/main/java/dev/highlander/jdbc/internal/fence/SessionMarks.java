@@ -1,5 +1,6 @@
 package dev.highlander.jdbc.internal.fence;
 
+import dev.highlander.internal.singleton.TermFence;
 import dev.highlander.internal.singleton.TermFence.Marks;
 import dev.highlander.internal.thread.Untraced;
 import dev.highlander.jdbc.internal.connection.Abort;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * connection, which is its weak key, so each method gets it as {@code driver}.
  */
 abstract sealed class SessionMarks permits PostgresMarks, MySqlMarks {
-    private static final Map<Connection, SessionMarks> ALL = Collections.synchronizedMap(new WeakHashMap<>());
+    private static final Map<Object, SessionMarks> ALL = Collections.synchronizedMap(new WeakHashMap<>());
 
     /** A lost connection, a rollback, a lack of resources, a cancel or a timeout, and Connector/J's own refusal of a busy connection. */
     private static final Pattern TEMPORARY_STATE = Pattern.compile("(08|40|53|57|70|S1).*");
@@ -46,10 +47,11 @@ abstract sealed class SessionMarks permits PostgresMarks, MySqlMarks {
      * A session that has to end.
      *
      * @param id 0 for a prepared transaction, which has no session
-     * @param condition SQL that stays true for as long as the session does what it did when it was listed. MySQL gets a constant
+     * @param condition SQL that stays true for as long as the session does what it did when it was listed.
      * @param isAbandoned whether this process has closed its connection. Otherwise it is that of an earlier term
+     * @param isIdle whether it has no work yet, so that it holds no rows and nobody waits for its end
      */
-    record Leftover(long id, String condition, boolean isAbandoned, boolean isBehindPgpool) {}
+    record Leftover(long id, String condition, boolean isAbandoned, boolean isBehindPgpool, boolean isIdle) {}
 
     enum Ending {
         SIGNALLED,
@@ -62,6 +64,7 @@ abstract sealed class SessionMarks permits PostgresMarks, MySqlMarks {
     /** The random mark by which this process finds the session once it has closed the connection. */
     final long link = UUID.randomUUID().getLeastSignificantBits();
 
+    final KnownDriver kind;
     final @Nullable DriverSocket socket;
     final AtomicBoolean isAbandoned = new AtomicBoolean();
 
@@ -69,6 +72,9 @@ abstract sealed class SessionMarks permits PostgresMarks, MySqlMarks {
     final Map<Marks, List<Long>> cleared = Collections.synchronizedMap(new WeakHashMap<>());
 
     volatile Support support = Support.UNKNOWN;
+
+    /** Set together with a {@link #support} other than full. */
+    volatile Unfenced.Cause whyUnfenced = Unfenced.Cause.NO_LOCKS;
 
     /** Whether the connection keeps one session. A pooler may choose another for each transaction. */
     volatile boolean isOwn;
@@ -82,26 +88,34 @@ abstract sealed class SessionMarks permits PostgresMarks, MySqlMarks {
     private volatile @Nullable Marks held;
 
     SessionMarks(KnownDriver kind, Connection driver) {
-        socket = DriverSocket.of(kind, driver);
+        this.kind = kind;
+        this.socket = DriverSocket.of(kind, driver);
     }
 
     /** Null unless {@code driver} is the own connection of a driver for Postgres, MySQL or MariaDB. */
     static @Nullable SessionMarks of(Connection driver) {
-        SessionMarks known = ALL.get(driver);
-        if (known != null) {
+        SessionMarks known = ifKnown(driver);
+        if (known != null && !known.isReplacedIn(driver)) {
             return known;
         }
-        return KnownDriver.of(driver)
+        SessionMarks made = KnownDriver.of(driver)
                 .map(kind -> switch (kind) {
-                    case POSTGRES -> ALL.computeIfAbsent(driver, PostgresMarks::new);
-                    case MYSQL, MARIADB -> ALL.computeIfAbsent(driver, any -> new MySqlMarks(kind, driver));
+                    case POSTGRES -> new PostgresMarks(driver);
+                    case MYSQL, MYSQL_FAILOVER, MARIADB -> new MySqlMarks(kind, driver);
                     case H2 -> null;
                 })
                 .orElse(null);
+        return made == null
+                ? null
+                : ALL.merge(DriverSocket.ownerOf(driver), made, (present, _) -> present.equals(known) ? made : present);
     }
 
     static @Nullable SessionMarks ifKnown(Connection driver) {
-        return ALL.get(driver);
+        return ALL.get(DriverSocket.ownerOf(driver));
+    }
+
+    final boolean isReplacedIn(Connection driver) {
+        return socket != null && socket.isReplacedIn(kind, driver);
     }
 
     static List<SessionMarks> all() {
@@ -134,9 +148,9 @@ abstract sealed class SessionMarks permits PostgresMarks, MySqlMarks {
      * Lists the sessions that have one of the {@code links}, or the marks of another term.
      *
      * @param marks null to look for the links alone
-     * @param termAgeMillis how long ago the term of these marks has begun
+     * @param term the term of these marks
      */
-    abstract List<Leftover> list(Connection driver, @Nullable Marks marks, long termAgeMillis, List<Long> links)
+    abstract List<Leftover> list(Connection driver, @Nullable Marks marks, TermFence term, List<Long> links)
             throws SQLException;
 
     abstract Ending end(Connection driver, Leftover leftover) throws SQLException;
@@ -179,6 +193,8 @@ abstract sealed class SessionMarks permits PostgresMarks, MySqlMarks {
     }
 
     private void refuse(Support why, SQLException refusal) {
+        boolean isOtherProduct = why == Support.MISSING && kind == KnownDriver.POSTGRES;
+        whyUnfenced = isOtherProduct ? Unfenced.Cause.NO_LOCKS : Unfenced.Cause.refusal(refusal);
         support = why;
         LoanLog.LOG.log(Level.DEBUG, "The server refuses a statement of the fence.", refusal);
     }

@@ -7,6 +7,7 @@
  *   <li>{@code SessionMarks} knows which marks a session has. Its subclasses have the SQL of their servers.
  *   <li>{@code Clearing} ends the sessions of earlier terms, and the {@code AbandonedSessions} of this process. {@code ClearingPass} does
  *       that in the background.
+ *   <li>{@code Unfenced} logs where the fence can't work.
  *   <li>{@code Pgpool} says which sessions can't be ended without a failover.
  * </ul>
  */

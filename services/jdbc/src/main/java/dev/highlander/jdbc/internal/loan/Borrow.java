@@ -209,11 +209,16 @@ final class Borrow {
         boolean isStrict = fenceMode == Mode.STRICT;
         Optional<String> whyOff = fence.whyOff();
         if (isStrict) {
-            whyOff.ifPresent(why -> Unfenced.report(loan.source(), why));
+            whyOff.ifPresent(why -> Unfenced.reportLocks(loan.source(), why));
+        }
+        if (whyOff.isPresent() || !scope.allowsFence(isStrict)) {
+            return false;
         }
         Connection driver = borrowed.driver();
-        return whyOff.isEmpty()
-                && scope.allowsFence(isStrict)
-                && (isStrict || driver == null || Fence.supports(driver));
+        if (isStrict || driver == null || Fence.supports(driver)) {
+            return true;
+        }
+        Unfenced.reportDriver(loan.source(), false);
+        return false;
     }
 }

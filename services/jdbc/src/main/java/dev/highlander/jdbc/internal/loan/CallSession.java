@@ -11,6 +11,7 @@ import dev.highlander.jdbc.internal.connection.SessionAsker;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntSupplier;
@@ -71,8 +72,8 @@ final class CallSession {
 
     /** Terminates the session, unless it may be a stranger's. See {@link SessionQuestion.End}. */
     @Nullable
-    Answer end(Moment borrow, Moment abort, boolean needsSimpleQuery) {
-        SessionQuestion question = new SessionQuestion.End(pid, call, borrow, abort, needsSimpleQuery);
+    Answer end(OptionalLong link, Moment borrow, Moment abort, boolean needsSimpleQuery) {
+        SessionQuestion question = new SessionQuestion.End(pid, link, call, borrow, abort, needsSimpleQuery);
         Answer answer = askLocks(question);
         if (answer == Answer.FORBIDDEN && pool != null) {
             answer = askThrough(pool, question);

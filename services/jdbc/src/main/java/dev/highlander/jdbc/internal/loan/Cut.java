@@ -156,6 +156,10 @@ final class Cut {
         CompletableFuture.allOf(abortReturned, cancelReturned, calls.ended()).join();
         Connection handle = borrowed.handle();
         if (Abort.hasClosed(borrowed.driver())) {
+            DriverSocket socket = socket();
+            if (socket != null && !socket.isClosed()) { // MariaDB's driver has reconnected after its close
+                socket.abort(DetachedCall.THREADS);
+            }
             Abort.showToPool(handle);
         }
         try {
@@ -228,13 +232,14 @@ final class Cut {
                         this::reportCalls,
                         CompletableFuture.delayedExecutor(REPORT_MILLIS, MILLISECONDS, DetachedCall.THREADS));
             }
-            Connection driver = borrowed.isWrapped() ? null : borrowed.driver();
-            DriverSocket socket = driver == null ? null : Fence.socketOf(driver);
+            Connection driver = borrowed.driver();
+            DriverSocket socket = socket();
             if (isStillLent() && (socket != null || mayAbort())) {
                 DetachedCall.THREADS.execute(this::reportAbort);
                 ending.noteSession(borrowed);
                 if (socket != null) {
                     socket.abort(DetachedCall.THREADS);
+                    abandonIfClosed(); // a driver that is reconnecting lets its abort wait
                 }
                 if (driver != null && socket != null && KnownDriver.MARIADB.isOwn(driver)) {
                     Abort.closeQuietly(driver); // its abort would first log in to the server
@@ -246,11 +251,20 @@ final class Cut {
         } catch (SQLException | RuntimeException | AbstractMethodError e) {
             LoanLog.LOG.log(Level.WARNING, "A connection of the singleton " + key + " can't be aborted.", e);
         } finally {
-            if (fence != null) {
-                fence.abandonIfClosed();
-            }
+            abandonIfClosed();
             calls.list().forEach(call -> Interrupts.letThrough(call.caller)); // it may wait for a lock of the driver
             abortReturned.complete(true);
+        }
+    }
+
+    private @Nullable DriverSocket socket() {
+        Connection driver = borrowed.driver();
+        return driver == null || borrowed.isWrapped() ? null : Fence.socketOf(driver);
+    }
+
+    private void abandonIfClosed() {
+        if (fence != null) {
+            fence.abandonIfClosed();
         }
     }
 

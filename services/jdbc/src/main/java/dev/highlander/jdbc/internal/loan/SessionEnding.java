@@ -13,7 +13,9 @@ import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -25,14 +27,16 @@ final class SessionEnding {
     private final AtomicBoolean hasBegun = new AtomicBoolean();
     private final Reserver reserver;
     private final Calls calls;
+    private final Supplier<OptionalLong> link;
     private volatile @Nullable Noted noted;
 
     /** If so, the session is ended even without a simple query, because the run goes on and would hang on its own rows. */
     volatile boolean isOfWatchedCall;
 
-    SessionEnding(Reserver reserver, Calls calls) {
+    SessionEnding(Reserver reserver, Calls calls, Supplier<OptionalLong> link) {
         this.reserver = reserver;
         this.calls = calls;
+        this.link = link;
     }
 
     /** Call this just before the abort, after which the driver names neither its URL nor its session. It takes no lock for them. */
@@ -66,10 +70,12 @@ final class SessionEnding {
     /** Blocks, and returns whether the session is gone. Only the first call does anything. */
     boolean end(CallSession session, Moment abort) {
         Moment borrow = Moment.ago(Duration.ofNanos(System.nanoTime() - borrowedNanos));
-        return !hasBegun.getAndSet(true) && reserver.endSession(new Aborted(session, borrow, abort, !isOfWatchedCall));
+        return !hasBegun.getAndSet(true)
+                && reserver.endSession(new Aborted(session, link.get(), borrow, abort, !isOfWatchedCall));
     }
 
-    private record Aborted(CallSession session, Moment borrow, Moment abort, boolean needsSimpleQuery)
+    private record Aborted(
+            CallSession session, OptionalLong link, Moment borrow, Moment abort, boolean needsSimpleQuery)
             implements AbortedSessions.Session {
         @Override
         public boolean reachesServer() {
@@ -78,7 +84,7 @@ final class SessionEnding {
 
         @Override
         public @Nullable Answer end() {
-            return session.end(borrow, abort, needsSimpleQuery);
+            return session.end(link, borrow, abort, needsSimpleQuery);
         }
     }
 }

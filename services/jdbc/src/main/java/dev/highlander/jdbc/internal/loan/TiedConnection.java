@@ -17,6 +17,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -64,7 +65,7 @@ final class TiedConnection {
         this.borrowed = borrowed;
         this.handle = borrowed.handle();
         this.route = borrowed.route();
-        this.ending = new SessionEnding(scope.reserver, calls);
+        this.ending = new SessionEnding(scope.reserver, calls, this::link);
         this.url = route.url();
     }
 
@@ -410,6 +411,11 @@ final class TiedConnection {
                     e);
             return "";
         }
+    }
+
+    private OptionalLong link() {
+        Fence present = fence;
+        return present == null ? OptionalLong.empty() : present.link();
     }
 
     int backendPid() {
