@@ -4,6 +4,7 @@ import dev.highlander.Term;
 import dev.highlander.internal.singleton.report.FailureWatch;
 import dev.highlander.internal.supervisor.ServiceChild;
 import dev.highlander.internal.supervisor.StopDeadline;
+import dev.highlander.internal.thread.Interrupts;
 import dev.highlander.lock.Subscription;
 import dev.highlander.spring.internal.connections.HandlerCutOff;
 import dev.highlander.spring.internal.messaging.pollers.sources.Sources;
@@ -182,7 +183,7 @@ final class Pollers {
     }
 
     void interrupt() {
-        pollGate.threads().stream().distinct().forEach(Thread::interrupt);
+        pollGate.threads().stream().distinct().forEach(Interrupts::send);
     }
 
     /**
@@ -294,7 +295,7 @@ final class Pollers {
             if (isReceivingOverdue && !polls.isEmpty() && polls.stream().allMatch(isDue)) {
                 endpoints.forEach(AbstractPollingEndpoint::stop); // also closes their sources
             }
-            polls.stream().distinct().filter(isDue).forEach(Thread::interrupt);
+            polls.stream().distinct().filter(isDue).forEach(Interrupts::send);
             sources.interruptTransfers();
         }
     }
