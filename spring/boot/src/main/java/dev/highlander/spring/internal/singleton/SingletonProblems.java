@@ -74,8 +74,8 @@ final class SingletonProblems {
     static SetupException builtSwitchedOff(String origin) {
         return new SetupException(
                 origin
-                        + " has a @ClusterSingleton that can't run, because highlander.enabled was false when Spring chose the beans, and is"
-                        + " true now.",
+                        + " has a @ClusterSingleton that can't run, because highlander.enabled was false when Spring chose the beans,"
+                        + " and is true now.",
                 "If the application is built ahead of time (AOT), build it with highlander.enabled=true. To run no singletons on this"
                         + " instance, start it with highlander.enabled=false.");
     }
