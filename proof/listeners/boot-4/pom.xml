@@ -276,4 +276,28 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- The billing drill also keeps its locks in these stores. -->
+    <profile>
+      <id>drills</id>
+      <dependencies>
+        <dependency>
+          <groupId>dev.highlander</groupId>
+          <artifactId>highlander-kubernetes</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>dev.highlander</groupId>
+          <artifactId>highlander-mongodb</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>dev.highlander</groupId>
+          <artifactId>highlander-redis</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

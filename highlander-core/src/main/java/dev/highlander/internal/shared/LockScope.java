@@ -4,8 +4,10 @@ import dev.highlander.internal.crypto.Sha256;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Namespace;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Supplier;
 
 /**
  * Names the nodes that exclude each other, for the marks of {@code proof/spec/fence.md}. Nodes of different versions must compute the same
@@ -26,11 +28,24 @@ public record LockScope(String place, Namespace namespace, String identity) {
         default Optional<LockScope> scope() {
             return Optional.empty();
         }
+
+        /**
+         * For a store without an identity: supplies those of the entries that this node has seen for {@code key}, the present one last. The
+         * supplier returns at once.
+         */
+        default Supplier<List<String>> entriesOf(Key key) {
+            return List::of;
+        }
     }
 
     /** The mark by which a term finds the work of its predecessors. Deployments share it only if their stores have no identity. */
     public long workMark(Key key) {
         return hash(key, "store " + identity);
+    }
+
+    /** Like {@link #workMark}, for a store in which only the key's entry has an identity. */
+    public long entryMark(Key key, String entry) {
+        return hash(key, "entry " + entry);
     }
 
     public long nodeMark(UUID process) {

@@ -7,4 +7,9 @@ public interface ReservingStore {
 
     /** See {@link LockScope#place}. */
     String place();
+
+    /** Names the server's process, if a copy of the server keeps the births of its records. Empty otherwise, or if unknown. Returns at once. */
+    default String process() {
+        return "";
+    }
 }

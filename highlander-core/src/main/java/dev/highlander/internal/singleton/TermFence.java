@@ -20,6 +20,8 @@ import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import javax.annotation.concurrent.GuardedBy;
 import org.jspecify.annotations.Nullable;
 
@@ -42,8 +44,8 @@ public final class TermFence {
     /**
      * The numbers with which a term marks its work.
      *
-     * @param ofWork the same for all terms of the key. It is empty by default if the lock store has no identity
-     * @param ofAnyWork the marks by which earlier terms are found. It is empty if {@code ofWork} is, and otherwise includes that
+     * @param ofWork the same for all terms of the key. It is empty by default if neither the lock store nor the key's entry has an identity
+     * @param ofAnyWork the marks by which earlier terms are found. Besides {@code ofWork}, it has those of the key's former entries
      * @param ofStrictKey the further mark that each transaction gets from the strict fence
      */
     public record Marks(long ofTerm, long ofNode, OptionalLong ofWork, List<Long> ofAnyWork, OptionalLong ofStrictKey) {
@@ -52,7 +54,8 @@ public final class TermFence {
         }
     }
 
-    private record KnownMarks(LockScope scope, Marks byDefault, Marks strict) {}
+    private record KnownMarks(
+            LockScope scope, Supplier<List<String>> source, List<String> entries, Marks byDefault, Marks strict) {}
 
     private record Setting(Mode mode, Set<Consumer<TermFence>> onNewTerm) {}
 
@@ -155,8 +158,7 @@ public final class TermFence {
             return Optional.of("lock files allow a second copy on another machine");
         }
         if (!locks.guarantee().neverTwo()) {
-            return Optional.of(
-                    "the lock service allows two copies, as do peers without a quorum and Redis without the setting servers");
+            return Optional.of("the lock service allows two copies, as do peers without a quorum");
         }
         return scope().isPresent()
                 ? Optional.empty()
@@ -164,8 +166,8 @@ public final class TermFence {
     }
 
     /**
-     * Throws {@link IllegalStateException} if the fence {@linkplain #whyOff is off}. The result changes if a failover gives the lock store
-     * another identity, because a successor would look for that one.
+     * Throws {@link IllegalStateException} if the fence {@linkplain #whyOff is off}. The result changes if the lock store or the key's
+     * entry gets another identity, because a successor would look for that one.
      */
     public Marks marks(boolean isStrict) {
         whyOff().ifPresent(why -> {
@@ -173,7 +175,7 @@ public final class TermFence {
         });
         LockScope scope = scope().orElseThrow();
         KnownMarks known = marks;
-        if (known == null || !known.scope.equals(scope)) {
+        if (known == null || !known.scope.equals(scope) || !known.entries.equals(known.source.get())) {
             known = marksIn(scope);
             marks = known;
         }
@@ -183,21 +185,26 @@ public final class TermFence {
     private KnownMarks marksIn(LockScope scope) {
         long ofTerm = scope.termMark(hold.key(), hold.token(), locks.node().run());
         long ofNode = scope.nodeMark(locks.node().run());
-        OptionalLong ofWork = OptionalLong.of(scope.workMark(hold.key()));
+        long ofStore = scope.workMark(hold.key());
+        Supplier<List<String>> source = hold instanceof ReservationShelf.Source shelf
+                ? shelf.reservations().entriesOf(hold.key())
+                : List::of;
+        List<String> entries = source.get();
+        List<Long> byDefault = scope.identity().isEmpty()
+                ? entries.stream()
+                        .map(each -> scope.entryMark(hold.key(), each))
+                        .toList()
+                : List.of(ofStore);
+        List<Long> strict =
+                Stream.concat(byDefault.stream(), Stream.of(ofStore)).distinct().toList();
+        OptionalLong ofWork = byDefault.isEmpty() ? OptionalLong.empty() : OptionalLong.of(byDefault.getLast());
         return new KnownMarks(
                 scope,
+                source,
+                entries,
+                new Marks(ofTerm, ofNode, ofWork, byDefault, OptionalLong.empty()),
                 new Marks(
-                        ofTerm,
-                        ofNode,
-                        scope.identity().isEmpty() ? OptionalLong.empty() : ofWork,
-                        scope.identity().isEmpty() ? List.of() : List.of(ofWork.getAsLong()),
-                        OptionalLong.empty()),
-                new Marks(
-                        ofTerm,
-                        ofNode,
-                        ofWork,
-                        List.of(ofWork.getAsLong()),
-                        OptionalLong.of(scope.keyMark(hold.key()))));
+                        ofTerm, ofNode, OptionalLong.of(ofStore), strict, OptionalLong.of(scope.keyMark(hold.key()))));
     }
 
     private Optional<LockScope> scope() {

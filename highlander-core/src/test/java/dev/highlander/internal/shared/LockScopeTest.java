@@ -17,6 +17,7 @@ class LockScopeTest {
         assertThat(SCOPE.keyMark(KEY)).isEqualTo(0x2187127294bbef0bL);
         assertThat(SCOPE.termMark(KEY, 7, new UUID(0, 1))).isEqualTo(0x5ae6b03978f1633dL);
         assertThat(SCOPE.workMark(KEY)).isEqualTo(0x0b89dc3cb1a7d2c3L);
+        assertThat(SCOPE.entryMark(KEY, "3f 6a")).isEqualTo(0xb8170c9390722e27L);
         assertThat(SCOPE.nodeMark(new UUID(0, 1))).isEqualTo(0x650ae120af3f805dL);
     }
 

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -61,29 +62,33 @@ final class BillingDrill implements AutoCloseable {
     private final Path folder;
     private final String leaseSeconds;
     private final Books books;
+    private final Optional<LockService.Running> locks;
     private final List<String> propertiesOfBroker = new ArrayList<>();
     private final List<Instance> instances = new ArrayList<>();
 
-    private BillingDrill(Contender contender, Database database, Path folder, String leaseSeconds) throws Exception {
+    private BillingDrill(Contender contender, Database database, LockService service, Path folder, String leaseSeconds)
+            throws Exception {
         this.contender = contender;
         this.database = database;
         this.folder = folder;
         this.leaseSeconds = leaseSeconds;
         this.books = new Books(database);
+        this.locks = service.start();
         JmsBroker broker = new JmsBroker();
         propertiesOfBroker.addAll(broker.properties());
         propertiesOfBroker.add("billing.queue=" + broker.backlog(10_000));
     }
 
-    /** The arguments are the contender, the database, the folder for the logs, the lease in seconds, and the least number of faults. */
+    /** The arguments are the contender, the database, the lock service, the logs' folder, the lease in seconds, and the least number of faults. */
     @SuppressWarnings("CatchAndPrintStackTrace")
     public static void main(String[] args) {
         int status = 1;
         try {
             Wire.prepareNetwork();
             Contender contender = Contender.valueOf(args[0]);
-            try (var drill = new BillingDrill(contender, Database.valueOf(args[1]), Path.of(args[2]), args[3])) {
-                judge(contender, drill.run(Math.max(Fault.values().length, Integer.parseInt(args[4]))));
+            try (var drill = new BillingDrill(
+                    contender, Database.valueOf(args[1]), LockService.valueOf(args[2]), Path.of(args[3]), args[4])) {
+                judge(contender, drill.run(Math.max(Fault.values().length, Integer.parseInt(args[5]))));
             }
             status = 0;
         } catch (Exception | AssertionError e) {
@@ -137,6 +142,10 @@ final class BillingDrill implements AutoCloseable {
         List<String> arguments =
                 new ArrayList<>(List.of(contender.name(), name, database.urlOfApplication(wire.port()), leaseSeconds));
         arguments.addAll(propertiesOfBroker);
+        if (locks.isPresent()) {
+            arguments.add("highlander.url="
+                    + locks.get().url().apply(wire.alsoTo(locks.get().server().port())));
+        }
         Instance instance = Instance.start(name, wire, arguments, folder);
         instances.add(instance);
         instance.awaitAllWorks(Event.READY);
@@ -248,5 +257,6 @@ final class BillingDrill implements AutoCloseable {
     public void close() {
         instances.forEach(Instance::close);
         books.close();
+        locks.ifPresent(each -> each.server().close());
     }
 }

@@ -23,24 +23,32 @@ class BillingDrillTest {
     @ParameterizedTest
     @EnumSource
     void with_the_defaults_no_order_is_billed_twice_and_no_successor_is_blocked(Database database) throws Exception {
-        drill(Contender.DEFAULTS, database);
+        drill(Contender.DEFAULTS, database, LockService.DATABASE);
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = {"REDIS", "MONGODB", "KUBERNETES"})
+    void with_the_locks_in_a_store_no_order_is_billed_twice_and_no_successor_is_blocked(LockService store)
+            throws Exception {
+        drill(Contender.DEFAULTS, Database.POSTGRES, store);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"POSTGRES", "MARIADB"})
     void without_the_fence_a_successor_is_blocked(Database database) throws Exception {
-        drill(Contender.UNFENCED, database);
+        drill(Contender.UNFENCED, database, LockService.DATABASE);
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = {"POSTGRES", "MARIADB"})
     void with_shedlock_both_happen(Database database) throws Exception {
-        drill(Contender.SHEDLOCK, database);
+        drill(Contender.SHEDLOCK, database, LockService.DATABASE);
     }
 
     /** Each drill has a JVM of its own, because it needs its own network. */
-    private static void drill(Contender contender, Database database) throws IOException, InterruptedException {
-        String name = (contender + "/" + database).toLowerCase(Locale.ROOT);
+    private static void drill(Contender contender, Database database, LockService locks)
+            throws IOException, InterruptedException {
+        String name = (contender + "/" + (locks == LockService.DATABASE ? database : locks)).toLowerCase(Locale.ROOT);
         assumeTrue(name.matches(System.getProperty("drills.scenario", ".*")), "drills.scenario leaves it out");
         Path folder = Files.createTempDirectory(
                 Files.createDirectories(Path.of("target", "drills")), "billing-" + name.replace('/', '-') + "-");
@@ -52,6 +60,7 @@ class BillingDrillTest {
                 List.of(
                         contender.name(),
                         database.name(),
+                        locks.name(),
                         folder.toString(),
                         System.getProperty("drills.lease", "6"),
                         System.getProperty("drills.faults", "0"))));

@@ -53,7 +53,7 @@ final class BillingNode {
 
     private BillingNode() {}
 
-    /** The arguments are the contender, the node's name, the database's URL, the lease in seconds, and properties for the broker. */
+    /** The arguments are the contender, the node's name, the database's URL, the lease in seconds, and further properties. */
     public static void main(String[] args) throws IOException, InterruptedException {
         // The drill stalls the work for seconds, after which the pool would send its own check into the cut. A busy
         // pool does not.

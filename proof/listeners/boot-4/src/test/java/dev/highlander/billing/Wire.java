@@ -25,10 +25,21 @@ record Wire(int port) {
 
     static Wire to(int serverPort, int number) throws IOException {
         int port = 62_000 + number;
-        run("iptables -w -t nat -A OUTPUT -p tcp --syn --dport " + port + " -j REDIRECT --to-ports " + serverPort);
         run("iptables -w -N port" + port);
-        run("iptables -w -A INPUT -p tcp -m conntrack --ctorigdstport " + port + " -j port" + port);
-        return new Wire(port);
+        Wire wire = new Wire(port);
+        wire.lead(port, serverPort);
+        return wire;
+    }
+
+    /** Returns the instance's port for a second server, which a cut takes away too. */
+    int alsoTo(int serverPort) throws IOException {
+        lead(port + 1000, serverPort);
+        return port + 1000;
+    }
+
+    private void lead(int ownPort, int serverPort) throws IOException {
+        run("iptables -w -t nat -A OUTPUT -p tcp --syn --dport " + ownPort + " -j REDIRECT --to-ports " + serverPort);
+        run("iptables -w -A INPUT -p tcp -m conntrack --ctorigdstport " + ownPort + " -j port" + port);
     }
 
     void cut() throws IOException {

@@ -8,6 +8,8 @@ import dev.highlander.Highlander;
 import dev.highlander.Term;
 import dev.highlander.drills.fault.SilentProxy;
 import dev.highlander.spring.ClusterSingleton;
+import jakarta.mail.Flags;
+import jakarta.mail.search.FlagTerm;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -30,6 +32,7 @@ import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.integration.dsl.IntegrationFlow;
 import org.springframework.integration.dsl.Pollers;
 import org.springframework.integration.jdbc.inbound.JdbcPollingChannelAdapter;
+import org.springframework.integration.mail.dsl.Mail;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DataSourceUtils;
@@ -170,12 +173,22 @@ class FenceInBootTest extends FenceFixture {
         assertThat(bills()).isEqualTo(2);
     }
 
-    /** A supplier may have taken its item from a mailbox, and a poll without a transaction may have marked its row for good. */
+    /**
+     * A supplier may have taken its item from a mailbox, and a poll without a transaction may have marked its row for good. A transactional
+     * poll of a mailbox commits after its flow has marked the mail.
+     */
     @ParameterizedTest
-    @CsvSource({"rows, true, true", "rows, false, false", "supplier, true, false"})
+    @CsvSource({
+        "rows, true, true",
+        "rows, false, false",
+        "supplier, true, false",
+        "mail, false, true",
+        "mail, true, false"
+    })
     void a_poll_is_fenced_only_if_its_source_offers_the_item_again(
             String source, boolean isTransactional, boolean isFenced) throws Exception {
-        Polls polls = start(url, List.of(Polls.class), "source=" + source, "transactional=" + isTransactional)
+        String from = source.equals("mail") ? newMailbox() : source;
+        Polls polls = start(url, List.of(Polls.class), "source=" + from, "transactional=" + isTransactional)
                 .getBean(Polls.class);
         awaitWait("PgSleep");
         String locks = "select count(*) from pg_locks join pg_stat_activity using (pid)"
@@ -188,6 +201,12 @@ class FenceInBootTest extends FenceFixture {
         cancelSleep();
 
         assertThat(polls.failure.get(2, TimeUnit.MINUTES)).contains(isFenced ? "57P01" : "57014");
+    }
+
+    private String newMailbox() {
+        MailServer mails = new MailServer();
+        opened.push(mails);
+        return mails.mailbox(List.of("order"));
     }
 
     static class Polls {
@@ -203,10 +222,19 @@ class FenceInBootTest extends FenceFixture {
             if (isTransactional) {
                 poller.transactional(new DataSourceTransactionManager(pool));
             }
-            var flow = source.equals("rows")
-                    ? IntegrationFlow.from(
-                            new JdbcPollingChannelAdapter(pool, "select 1"), adapter -> adapter.poller(poller))
-                    : IntegrationFlow.fromSupplier(() -> "order", adapter -> adapter.poller(poller));
+            var flow = switch (source) {
+                case "rows" ->
+                    IntegrationFlow.from(
+                            new JdbcPollingChannelAdapter(pool, "select 1"), adapter -> adapter.poller(poller));
+                case "supplier" -> IntegrationFlow.fromSupplier(() -> "order", adapter -> adapter.poller(poller));
+                default ->
+                    IntegrationFlow.from(
+                            Mail.imapInboundAdapter(source)
+                                    .searchTermStrategy((_, _) -> new FlagTerm(new Flags(Flags.Flag.SEEN), false))
+                                    .shouldMarkMessagesAsRead(false)
+                                    .maxFetchSize(1),
+                            adapter -> adapter.poller(poller));
+            };
             return flow.handle(order -> new TransactionTemplate(new DataSourceTransactionManager(pool))
                             .executeWithoutResult(any -> sleep(DataSourceUtils.getConnection(pool))))
                     .get();

@@ -66,7 +66,7 @@ public final class TermDataSource implements DataSource {
 
     /**
      * Like {@link #of}, with a strict fence. The work waits for an earlier transaction that it can't end, and a warning names each data
-     * source on which the fence is off. It also ends the sessions of other nodes if the lock store has no identity, as on Redis or Kubernetes.
+     * source on which the fence is off. It also ends the sessions of other nodes if the lock store has no identity, as with peers.
      *
      * <p>All nodes must use this method, and deployments that share a database need distinct namespaces. It costs a round trip in each
      * transaction.

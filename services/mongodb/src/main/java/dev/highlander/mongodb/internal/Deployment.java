@@ -6,6 +6,7 @@ import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.connection.ClusterConnectionMode;
+import com.mongodb.connection.ServerDescription;
 import dev.highlander.internal.thread.Daemons;
 import dev.highlander.internal.thread.Untraced;
 import dev.highlander.lock.Condition.Problem;
@@ -24,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 import org.bson.Document;
@@ -127,6 +129,18 @@ final class Deployment implements AutoCloseable {
         } finally {
             opening.unlock();
         }
+    }
+
+    /** The id of the primary's process, as the driver's monitor has last seen it. Empty if there is none. */
+    String process() {
+        MongoClient open = client;
+        return Stream.ofNullable(open)
+                .flatMap(each -> each.getClusterDescription().getServerDescriptions().stream())
+                .filter(ServerDescription::isPrimary)
+                .flatMap(server -> Stream.ofNullable(server.getTopologyVersion()))
+                .map(version -> version.getProcessId().toHexString())
+                .findAny()
+                .orElse("");
     }
 
     Optional<Problem> warning() {

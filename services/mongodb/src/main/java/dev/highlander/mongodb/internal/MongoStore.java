@@ -269,6 +269,12 @@ final class MongoStore implements Store, ReservingStore, ComparingStore {
         return "mongodb " + database;
     }
 
+    /** A dump keeps the births, and the members of two replica sets can have the same names. */
+    @Override
+    public String process() {
+        return deployment.process();
+    }
+
     @Override
     public void close() {
         deployment.close();

@@ -21,9 +21,9 @@ final class RedisExplanation extends Explanation {
 
     @Override
     public String afterOverlap() {
-        return servers > 0
+        return guarantee().neverTwo()
                 ? ""
-                : ", after a failover to a replica that has attached since the node's start. State the number of servers in the URL, as servers=1 or servers=3";
+                : ", because a lease below 5 s is too short to halt a JVM whose work does not stop";
     }
 
     @Override
@@ -40,6 +40,10 @@ final class RedisExplanation extends Explanation {
                         ? "There must be at most " + servers + " servers. Nothing runs unless " + (servers / 2 + 1)
                                 + " of them acknowledge each write."
                         : "After a failover, the old primary must not answer at this URL.");
+        if (servers == 0) {
+            all.add(
+                    "No replica may be promoted that has attached since the node's start. To stop the work while there is one, set servers=1.");
+        }
         all.add("Nobody may put an old copy of Highlander's keys into a running server, as RESTORE and SWAPDB can.");
         all.add(
                 "All nodes that want a key need a lease of the same length. Their clocks must differ by less than that, or a new copy may get a lower token than the old one.");

@@ -1,5 +1,6 @@
 package dev.highlander.redis.internal;
 
+import dev.highlander.Highlander;
 import dev.highlander.lock.Bounds;
 import dev.highlander.lock.Guarantee;
 import dev.highlander.lock.Lease;
@@ -48,11 +49,14 @@ final class RedisService extends StoreService {
         return url.settings.get("application");
     }
 
-    /** A promoted replica looks like a single server, so only the user can know how many servers make a majority. */
+    /**
+     * Without the setting {@code servers}, a node has refused any replica, so it has the guarantee of a single server. That would make it
+     * halt a stuck child by default, which a short lease does not allow.
+     */
     @Override
     public Guarantee guarantee(Lease lease) {
         Guarantee full = super.guarantee(lease);
-        return url.servers > 0
+        return url.servers > 0 || lease.length().compareTo(Highlander.SHORTEST_LEASE_TO_HALT) >= 0
                 ? full
                 : new Guarantee(
                         false, false, full.lease(), new Bounds(full.bounds().takeover(), Optional.empty()));

@@ -27,9 +27,9 @@ final class ServerCount {
         return new ServerCount(url, false);
     }
 
-    /** The most servers that the script may find; zero for any number. */
+    /** The most servers that the script may find online; zero for any number, and -1 for one without even a replica that still copies. */
     int limit() {
-        return mustBeSingle ? 1 : url.servers;
+        return mustBeSingle ? -1 : url.servers;
     }
 
     /** Throws if the first answer of the script shows replication. Each connection that is accepted begins with "unproved". */

@@ -34,6 +34,9 @@ elseif field(replication, 'role') ~= 'master' then
   return {'replica'}
 end
 local _, online = string.gsub(replication, 'state=online', '')
+if servers < 0 then -- A replica counts before it has its copy. A backup does not, and has the port 0.
+  servers, online = 1, select(2, string.gsub(replication, '\nslave%d+:[^\r]-,port=[1-9]', ''))
+end
 if servers > 0 and online >= servers then
   return {'more-servers', tostring(online + 1)}
 end

@@ -3,6 +3,7 @@ package dev.highlander.redis.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import dev.highlander.lock.Lease;
 import dev.highlander.lock.LockSettings;
 import dev.highlander.lock.Node;
 import dev.highlander.spi.Explanation;
@@ -109,18 +110,19 @@ class RedisUrlTest {
     }
 
     @Test
-    void two_copies_are_possible_unless_the_number_of_servers_is_stated() {
+    void without_servers_two_copies_are_possible_only_if_the_lease_is_too_short_for_a_halt() {
         RedisService unstated = Fixture.service("redis://cache");
+        Lease brief = Lease.of(Duration.ofMillis(4_999));
         Explanation.Stop stop = new Explanation.Stop(Duration.ZERO, false, false);
 
-        assertThat(Fixture.service("redis://cache?servers=1")
-                        .guarantee(Fixture.LEASE)
-                        .neverTwo())
+        assertThat(unstated.guarantee(Lease.of(Duration.ofSeconds(5))).neverTwo())
                 .isTrue();
-        assertThat(unstated.guarantee(Fixture.LEASE).neverTwo()).isFalse();
-        assertThat(unstated.guarantee(Fixture.LEASE).bounds().overlap()).isEmpty();
-        assertThat(unstated.explain(Fixture.LEASE, stop, Optional.empty()).afterOverlap())
-                .contains("servers=1");
+        assertThat(unstated.explain(Fixture.LEASE, stop, Optional.empty()).assumptions())
+                .anyMatch(each -> each.contains("servers=1"));
+        assertThat(unstated.guarantee(brief).neverTwo()).isFalse();
+        assertThat(unstated.guarantee(brief).bounds().overlap()).isEmpty();
+        assertThat(Fixture.service("redis://cache?servers=1").guarantee(brief).neverTwo())
+                .isTrue();
     }
 
     @Test

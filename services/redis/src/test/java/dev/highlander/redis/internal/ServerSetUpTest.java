@@ -15,6 +15,8 @@ import dev.highlander.store.spi.Store;
 import dev.highlander.store.spi.StoreException;
 import dev.highlander.testkit.ManualTime;
 import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -201,6 +203,24 @@ class ServerSetUpTest {
 
         assertThat(store.create(LOCKS, "a", content("x"))).isPresent();
         assertThat(store.warnings()).map(Problem::code).contains("SERVERS_NOT_STATED");
+    }
+
+    /** The primary lets both wait for their copy. A backup asks for one as a replica does, but names no port. */
+    @Test
+    void without_servers_a_replica_counts_before_it_has_its_copy_but_a_backup_does_not() throws Exception {
+        RedisServer primary = fixture.server("repl-diskless-sync yes", "repl-diskless-sync-delay 600");
+        try (Socket backup = new Socket(InetAddress.getLoopbackAddress(), primary.port())) {
+            backup.getOutputStream().write("REPLCONF capa eof\r\n".getBytes(StandardCharsets.US_ASCII));
+            backup.getInputStream().skipNBytes("+OK\r\n".length());
+            backup.getOutputStream().write("SYNC\r\n".getBytes(StandardCharsets.US_ASCII));
+            Fixture.await(() -> primary.info("connected_slaves").equals("1"));
+            assertThat(fixture.store(withoutServers(primary)).list(LOCKS)).isEmpty();
+
+            fixture.server("replicaof 127.0.0.1 " + primary.port());
+            Fixture.await(() -> primary.info("connected_slaves").equals("2"));
+
+            assertThat(refusal(withoutServers(primary)).code()).isEqualTo("SERVERS_MISSING");
+        }
     }
 
     private static String withoutServers(RedisServer server) {

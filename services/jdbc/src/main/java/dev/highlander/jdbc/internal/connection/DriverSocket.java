@@ -97,7 +97,8 @@ public final class DriverSocket {
 
     /** Whether the driver has gone on to another socket, and so to another session, perhaps on another server. */
     public boolean isReplacedIn(KnownDriver kind, Connection driver) {
-        return socket.isClosed() && of(kind, driver) instanceof DriverSocket present && !present.socket.equals(socket);
+        DriverSocket present = socket.isClosed() ? of(kind, driver) : null;
+        return present != null && !present.socket.equals(socket);
     }
 
     /** Whether {@link #abort} is known to end each call. The close of a class from a socket factory is untested. */

@@ -7,6 +7,7 @@ import dev.highlander.lock.Condition;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.lock.Namespace;
+import dev.highlander.store.internal.protocol.RecordNames;
 import dev.highlander.store.internal.protocol.StoreRules;
 import dev.highlander.store.spi.Store;
 import dev.highlander.time.Time;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** A node's reservations in a store. They need the same rights as its locks, so the node always has the mark. */
 final class StoreReservations implements ReservationShelf {
@@ -88,5 +90,11 @@ final class StoreReservations implements ReservationShelf {
     @Override
     public Optional<LockScope> scope() {
         return Optional.of(new LockScope(server.place(), namespace));
+    }
+
+    @Override
+    public Supplier<List<String>> entriesOf(Key key) {
+        String name = sharedNames.apply(key.normal()).orElseGet(() -> RecordNames.ofKey(key, namespace));
+        return () -> session.entries.identitiesOf(name);
     }
 }

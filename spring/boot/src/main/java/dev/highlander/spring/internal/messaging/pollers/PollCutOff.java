@@ -194,6 +194,10 @@ final class PollCutOff {
     /** One call of a source, and the flow of its message. */
     private final class Poll {
         private final AbstractEndpoint endpoint;
+
+        /** A poll is made inside all advice of its poller. */
+        private final boolean isTransactional = TransactionSynchronizationManager.isActualTransactionActive();
+
         private @Nullable Message<?> received;
         private boolean isFlowOver;
         private boolean mayHaveTakenItemForGood;
@@ -208,7 +212,7 @@ final class PollCutOff {
             boolean isRepeated = !isFlowOver
                     && !mayHaveTakenItemForGood
                     && endpoint instanceof SourcePollingChannelAdapter sender
-                    && Redelivery.followsRollback(sender, received);
+                    && Redelivery.followsRollback(sender, received, isTransactional);
             mayHaveTakenItemForGood |= !isRepeated && received == null;
             return isRepeated;
         }
@@ -219,7 +223,7 @@ final class PollCutOff {
                     && isOverdue()
                     && received != null
                     && endpoint instanceof SourcePollingChannelAdapter sender
-                    && Redelivery.followsRollback(sender, received);
+                    && Redelivery.followsRollback(sender, received, isTransactional);
             if (isRepeated) {
                 term.flatMap(CutOff::of).ifPresent(CutOff::keepCurrentMessage);
             }

@@ -21,12 +21,21 @@ final class Redelivery {
 
     private Redelivery() {}
 
-    /** Call this on the thread of the poll. {@code message} is null while its source is still being asked. */
-    static boolean followsRollback(SourcePollingChannelAdapter sender, @Nullable Message<?> message) {
-        return HAS_SPRING_JDBC
-                && Connections.areInTransaction()
-                && (SOURCES_OF_ROWS.contains(String.valueOf(sender.getComponentType()))
-                        || (message != null && Sources.isLeftForNextHolder(sender, message)));
+    /**
+     * Call this on the thread of the poll.
+     *
+     * @param message null while its source is still being asked
+     * @param isPollTransactional if so, the commit comes after the flow has marked a mail or a remote file
+     */
+    static boolean followsRollback(
+            SourcePollingChannelAdapter sender, @Nullable Message<?> message, boolean isPollTransactional) {
+        if (!HAS_SPRING_JDBC || !Connections.areInTransaction()) {
+            return false;
+        }
+        return SOURCES_OF_ROWS.contains(String.valueOf(sender.getComponentType()))
+                || (message != null
+                        && (Sources.isLeftForNextHolder(sender, message)
+                                || (!isPollTransactional && Sources.offersUntilMarked(sender))));
     }
 
     /** Loaded only if the application has Spring JDBC. */

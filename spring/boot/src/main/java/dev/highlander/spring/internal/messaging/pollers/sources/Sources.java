@@ -60,6 +60,14 @@ public final class Sources {
                 && file.exists();
     }
 
+    /** Whether {@code sender} offers each mail or remote file until its flow marks or removes that. */
+    public static boolean offersUntilMarked(SourcePollingChannelAdapter sender) {
+        return FetchingSource.of(sender)
+                .filter(source -> source instanceof Mailbox || source instanceof Streams)
+                .filter(FetchingSource::offersItemUntilHandled)
+                .isPresent();
+    }
+
     /** Does nothing unless the endpoint has a source of files or mails. {@code isSynchronous} is about its flow. */
     public void adopt(AbstractEndpoint endpoint, BooleanSupplier isSynchronous) {
         try {
