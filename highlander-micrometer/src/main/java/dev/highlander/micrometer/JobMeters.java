@@ -15,14 +15,17 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
-/** The meters of one job of an open singleton. Its tag is {@code name}, because Prometheus uses {@code job} for the application. */
+/** The meters of one job while an open singleton has it. Its tag is {@code name}, because Prometheus uses {@code job} for the application. */
 final class JobMeters {
     private final Meters meters;
-    private final Supplier<Optional<JobStatus>> status;
+    private final Supplier<Optional<Singleton>> owner;
+    private final String name;
 
-    JobMeters(Meters ofKey, Time time, Singleton singleton, String name) {
+    /** {@code owner} returns the singleton whose job is shown at present. */
+    JobMeters(Meters ofKey, Time time, Supplier<Optional<Singleton>> owner, String name) {
         this.meters = ofKey.part("name", name);
-        this.status = () -> singleton.job(name);
+        this.owner = owner;
+        this.name = name;
         millis(
                 "last.success",
                 "When the latest successful run ended, as a Unix time",
@@ -36,7 +39,9 @@ final class JobMeters {
         flag(
                 "stalled",
                 "Whether a run hangs, or no run has succeeded for over an hour after a tick; 0 during a pause, or if the failure is acknowledged",
-                job -> NodeHealth.stallOf(singleton, job, time.instant()).isPresent());
+                job -> owner.get()
+                        .flatMap(singleton -> NodeHealth.stallOf(singleton, job, time.instant()))
+                        .isPresent());
         flag(
                 "overdue",
                 "Whether a tick should have begun and has not, or a run goes on after its time limit",
@@ -62,8 +67,12 @@ final class JobMeters {
         return instant.isPresent() ? instant.get().toEpochMilli() : Double.NaN;
     }
 
+    private Optional<JobStatus> status() {
+        return owner.get().flatMap(singleton -> singleton.job(name));
+    }
+
     private double read(ToDoubleFunction<JobStatus> value) {
-        return status.get().map(value::applyAsDouble).orElse(Double.NaN);
+        return status().map(value::applyAsDouble).orElse(Double.NaN);
     }
 
     private void millis(String suffix, String description, ToDoubleFunction<JobStatus> value) {
@@ -71,7 +80,7 @@ final class JobMeters {
     }
 
     private void flag(String suffix, String description, Predicate<JobStatus> holds) {
-        BooleanSupplier value = () -> status.get().filter(holds).isPresent();
+        BooleanSupplier value = () -> status().filter(holds).isPresent();
         meters.flag("highlander.job." + suffix, description, value);
     }
 

@@ -6,6 +6,7 @@ import dev.highlander.State;
 import dev.highlander.internal.health.NodeHealth;
 import dev.highlander.internal.request.Trouble;
 import dev.highlander.internal.reservation.ReservationStatus;
+import dev.highlander.job.JobStatus;
 import dev.highlander.time.Time;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -14,14 +15,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
- * The gauges of a key while this node has an open singleton for it. If a program wraps a key twice, both singletons share the
- * meters.
+ * The gauges of a key while this node has an open singleton for it. Several singletons of a key share the meters. That happens if a
+ * program wraps the key twice, or opens it again before the earlier singleton has reported its close.
  */
 final class KeyMeters {
     /** The other kinds already show in the state, the transitions and the gauge of the label. */
@@ -39,7 +40,11 @@ final class KeyMeters {
 
     private final Meters meters;
     private final Set<Singleton> open = new CopyOnWriteArraySet<>();
-    private final Map<Singleton, List<JobMeters>> jobs = new HashMap<>();
+    private final Map<String, JobMeters> jobs = new HashMap<>();
+
+    /** The singletons that have each job, in the order of their opening. */
+    private final Map<String, List<Singleton>> owners = new HashMap<>();
+
     private final Time time;
 
     KeyMeters(Meters meters, Time time) {
@@ -112,20 +117,33 @@ final class KeyMeters {
 
     void add(Singleton singleton) {
         open.add(singleton);
-        Stream<JobMeters> made =
-                singleton.jobs().stream().map(job -> new JobMeters(meters, time, singleton, job.name()));
-        jobs.put(singleton, made.toList());
+        for (JobStatus job : singleton.jobs()) {
+            List<Singleton> ofJob = owners.computeIfAbsent(job.name(), any -> new CopyOnWriteArrayList<>());
+            ofJob.add(singleton);
+            jobs.computeIfAbsent(job.name(), name -> new JobMeters(meters, time, () -> shownOf(ofJob), name));
+        }
+    }
+
+    /** Prefers the singleton that runs the job here, and then the latest one. */
+    private static Optional<Singleton> shownOf(List<Singleton> owners) {
+        return owners.stream().reduce((earlier, later) -> earlier.state().hasChild() ? earlier : later);
     }
 
     boolean removeAndIsLast(Singleton singleton) {
-        Optional.ofNullable(jobs.remove(singleton)).ifPresent(each -> each.forEach(JobMeters::close));
+        owners.values().removeIf(ofJob -> ofJob.remove(singleton) && ofJob.isEmpty());
+        for (String name : List.copyOf(jobs.keySet())) {
+            if (!owners.containsKey(name)) {
+                Optional.ofNullable(jobs.remove(name)).ifPresent(JobMeters::close);
+            }
+        }
         return open.remove(singleton) && open.isEmpty();
     }
 
     void close() {
         meters.close();
-        jobs.values().forEach(each -> each.forEach(JobMeters::close));
+        jobs.values().forEach(JobMeters::close);
         jobs.clear();
+        owners.clear();
         open.clear();
     }
 }

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.within;
 import dev.highlander.Highlander;
 import dev.highlander.Singleton;
 import dev.highlander.State;
+import dev.highlander.job.JobSpec;
+import dev.highlander.job.Schedule;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
@@ -175,6 +177,34 @@ class HighlanderMetricsTest {
         assertThat(state("running")).isEqualTo(1);
         assertThat(state("standby")).isEqualTo(1);
         assertThat(gauge("highlander.held")).isEqualTo(1);
+    }
+
+    @Test
+    void a_job_keeps_its_meters_if_an_earlier_singleton_of_its_key_closes_later() {
+        JobSpec hourly = JobSpec.of("report", Schedule.cron("0 * * * *"), run -> {});
+        JobSpec dropped = JobSpec.of("dropped", Schedule.cron("0 * * * *"), run -> {});
+        Singleton earlier = highlander.start(KEY, highlander.jobs("relay", hourly, dropped));
+        Singleton later = highlander.start(
+                KEY, highlander.jobs("relay", JobSpec.of("report", Schedule.cron("0 3 29 2 *"), run -> {})));
+        time.runUntilIdle();
+        List<Meter.Id> ofReport = metersOfJob("report");
+
+        close(earlier);
+        locks.grant(KEY);
+        time.runUntilIdle();
+
+        assertThat(metersOfJob("report")).isNotEmpty().hasSameElementsAs(ofReport);
+        assertThat(metersOfJob("dropped")).isEmpty();
+        assertThat(registry.get("highlander.job.next.tick").timeGauge().value(TimeUnit.SECONDS))
+                .isEqualTo(later.jobs().getFirst().next().orElseThrow().getEpochSecond());
+        close(later);
+        assertThat(metersOfKey()).isEmpty();
+    }
+
+    private List<Meter.Id> metersOfJob(String name) {
+        return metersOfKey().stream()
+                .filter(id -> name.equals(id.getTag("name")))
+                .toList();
     }
 
     @Test
