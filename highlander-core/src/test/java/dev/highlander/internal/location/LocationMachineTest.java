@@ -125,6 +125,18 @@ class LocationMachineTest {
     }
 
     @Test
+    void a_node_has_callers_only_for_a_while_after_it_has_told_its_address() {
+        a.has(true, 1);
+        assertThat(a.machine.calledUntil()).isLessThan(now);
+
+        b.seeks();
+        a.leaves();
+
+        assertThat(a.machine.calledUntil()).isEqualTo(now + LocationMachine.WATCHED_NANOS);
+        assertThat(b.machine.calledUntil()).isLessThan(now);
+    }
+
+    @Test
     void nobody_says_anything_while_nobody_asks() {
         a.has(false, 1);
         a.has(true, 1);

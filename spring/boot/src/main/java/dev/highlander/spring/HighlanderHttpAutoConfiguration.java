@@ -3,6 +3,7 @@ package dev.highlander.spring;
 import dev.highlander.Highlander;
 import dev.highlander.spring.internal.DeclaredProperties;
 import dev.highlander.spring.internal.http.LateAddress;
+import dev.highlander.spring.internal.http.PublishedAddress;
 import dev.highlander.spring.internal.http.ReactiveSingletonRequestsInstaller;
 import dev.highlander.spring.internal.http.SingletonRequestsInstaller;
 import java.time.Duration;
@@ -31,6 +32,11 @@ public class HighlanderHttpAutoConfiguration {
     @Lazy
     SingletonRequests highlanderSingletonRequests(Highlander highlander, Environment environment) {
         return new SingletonRequests(highlander, timeout(environment));
+    }
+
+    @Bean(PublishedAddress.BEAN)
+    PublishedAddress highlanderPublishedAddress(Highlander highlander, Environment environment) {
+        return new PublishedAddress(highlander, environment);
     }
 
     private static Duration timeout(Environment environment) {

@@ -30,7 +30,7 @@ import org.springframework.context.SmartLifecycle;
  *     file:///directory. By default, the locks are in the application's database.
  * @param listen Where this instance answers the others, so that they take over at once if its process is killed: auto, auto:7000 for a
  *     fixed port, or an address such as 10.0.0.5:7000.
- * @param address URL at which other instances can call this one.
+ * @param address URL at which other instances can call this one. The port 0 stands for that of the web server.
  * @param stopOnOutage Whether singletons stop as soon as the lock service has lost this instance's session or records. By default,
  *     they go on through an outage of up to 0.3 leases.
  * @param candidate Whether singletons may run on this instance. It can locate and call them in any case.

@@ -6,6 +6,7 @@ import dev.highlander.Locator;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Subscription;
 import dev.highlander.spring.internal.http.SingletonRoutes;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.function.Predicate;
 import org.springframework.web.reactive.function.client.ClientRequest;
@@ -72,9 +73,20 @@ public final class ReactiveSingletonRequests implements ExchangeFilterFunction, 
                     .url(SingletonRoutes.target(where, request.url()))
                     .build();
             return next.exchange(redirected)
+                    .onErrorMap(WebClientRequestException.class, failure -> namingAddress(where, failure))
                     .flatMap(response -> SingletonRoutes.isMisdirected(response.statusCode()) && hasTime()
                             ? response.createError()
                             : Mono.just(response));
+        }
+
+        /** Netty's own failures stay as they are. Their exception has the address as its URI. */
+        private static WebClientRequestException namingAddress(Location where, WebClientRequestException failure) {
+            return failure.getCause() instanceof IOException cause
+                    ? SingletonRoutes.namingAddress(where, cause)
+                            .map(named -> new WebClientRequestException(
+                                    named, failure.getMethod(), failure.getUri(), failure.getHeaders()))
+                            .orElse(failure)
+                    : failure;
         }
 
         private boolean mayRepeat(Throwable failure) {

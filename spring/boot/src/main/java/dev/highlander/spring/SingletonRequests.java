@@ -61,7 +61,8 @@ public final class SingletonRequests implements ClientHttpRequestInterceptor, Au
                 response.close();
             } catch (IOException e) {
                 if (!SingletonRoutes.mayRepeat(request.getMethod(), e) || end - System.nanoTime() <= 0) {
-                    throw e;
+                    throw SingletonRoutes.namingAddress(where, e)
+                            .orElseGet(() -> new IOException(SingletonRoutes.describe(where, e), e));
                 }
             }
             locator.refresh();

@@ -3,6 +3,7 @@ package dev.highlander.internal.singleton.hints;
 import dev.highlander.Standstill;
 import dev.highlander.internal.access.OptionalRecords;
 import dev.highlander.internal.location.Locatable;
+import dev.highlander.internal.location.LocationMessage;
 import dev.highlander.internal.location.LocationRunner;
 import dev.highlander.internal.request.LocalSingleton;
 import dev.highlander.internal.request.MoveHandler;
@@ -10,20 +11,25 @@ import dev.highlander.internal.request.StandstillRunner;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Locks;
 import dev.highlander.time.Agenda;
+import java.net.URI;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The handlers of locations, moves, drains and pauses that the singletons of one node share. */
 public final class NodeHints {
     private final Locks locks;
     private final LocationRunner locations;
+    private final Supplier<List<Locatable>> locatables;
     final MoveHandler moves;
     final StandstillRunner standstills;
+    private volatile int serverPort;
 
     public <S extends LocalSingleton & Locatable> NodeHints(Locks locks, Supplier<List<S>> singletons) {
         this.locks = locks;
-        this.locations = new LocationRunner(locks, () -> List.copyOf(singletons.get()));
+        this.locatables = () -> List.copyOf(singletons.get());
+        this.locations = new LocationRunner(locks, locatables);
         this.moves = new MoveHandler(locks, () -> List.copyOf(singletons.get()));
         this.standstills = new StandstillRunner(locks, () -> List.copyOf(singletons.get()));
     }
@@ -44,6 +50,17 @@ public final class NodeHints {
 
     public LocationRunner locations() {
         return locations;
+    }
+
+    /** Sets the port that replaces 0 in the address of this node. A framework knows it only once its server has started. */
+    public void useServerPort(int port) {
+        serverPort = port;
+        locatables.get().forEach(locations::changed);
+    }
+
+    @Nullable
+    URI withServerPort(@Nullable URI address) {
+        return address == null ? null : LocationMessage.withPortForZero(address, serverPort);
     }
 
     /** A pause of a shared key pauses all its jobs. It comes before a drain, during which these jobs may go on. */

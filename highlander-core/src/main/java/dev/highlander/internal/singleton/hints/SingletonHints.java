@@ -480,7 +480,7 @@ public final class SingletonHints implements Hints, RoleOwner, LocalSingleton, P
 
     @Override
     public @Nullable ReportedLocation location() {
-        return work.location(settings.address());
+        return work.location(node.withServerPort(settings.address()));
     }
 
     public Optional<Problem> labelProblem() {

@@ -16,6 +16,7 @@ import dev.highlander.Singleton;
 import dev.highlander.spring.Fakes;
 import dev.highlander.spring.HighlanderHttpAutoConfiguration;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -115,6 +116,28 @@ abstract class SingletonRequestsContract {
                             .isEqualTo("POST /queue");
                 }
             });
+        }
+    }
+
+    @Test
+    void a_failure_names_the_address_that_was_tried_and_keeps_its_class() throws IOException {
+        try (Socket silent = new Socket()) {
+            silent.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+            String address = "http://127.0.0.1:" + silent.getLocalPort();
+            application(address)
+                    .withPropertyValues("highlander.call-patience=100ms")
+                    .run(context -> {
+                        try (Singleton _ = relay(context)) {
+                            // The first requests may not know the holder yet.
+                            await().atMost(TIMEOUT)
+                                    .untilAsserted(() -> assertThatThrownBy(() -> send(
+                                                    context,
+                                                    HttpMethod.POST,
+                                                    URI.create("http://relay.singleton/queue")))
+                                            .hasMessageContaining(address)
+                                            .hasCauseInstanceOf(ConnectException.class));
+                        }
+                    });
         }
     }
 

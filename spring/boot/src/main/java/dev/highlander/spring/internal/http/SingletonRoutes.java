@@ -12,6 +12,7 @@ import java.net.UnknownHostException;
 import java.net.http.HttpConnectTimeoutException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -72,6 +73,25 @@ public final class SingletonRoutes implements AutoCloseable {
         }
         return new ConnectException("No instance is known to run " + where.key() + ": " + where + "."
                 + highlander.locks().condition().problem().map(why -> " " + why).orElse(""));
+    }
+
+    /**
+     * Returns a failure that names the address of the attempt, because the request's own URL has only the key. It has the class of
+     * {@code failure}, by which applications tell a timeout from a refusal. Empty if that class takes no message.
+     */
+    public static Optional<IOException> namingAddress(Location where, IOException failure) {
+        try {
+            IOException named = failure.getClass().getConstructor(String.class).newInstance(describe(where, failure));
+            named.initCause(failure);
+            return Optional.of(named);
+        } catch (ReflectiveOperationException | IllegalStateException e) {
+            return Optional.empty();
+        }
+    }
+
+    public static String describe(Location where, IOException failure) {
+        return "The request to " + where.address().orElseThrow() + ", where "
+                + where.node().orElse("an instance") + " runs " + where.key() + ", has failed: " + failure;
     }
 
     /** Whether the receiver refused the request as meant for another instance, and so has not carried it out. */

@@ -2,6 +2,7 @@ package dev.highlander.spring.internal.singleton;
 
 import dev.highlander.Highlander;
 import dev.highlander.spring.internal.Beans;
+import dev.highlander.spring.internal.http.PublishedAddress;
 import dev.highlander.spring.internal.messaging.pollers.PollingRoles;
 import dev.highlander.supervisor.ChildSpec;
 import java.lang.System.Logger.Level;
@@ -119,6 +120,9 @@ final class StopOrder {
      * only while the context closes: a paused context keeps its server, and would never reopen it.
      */
     void stopWebServer(Duration timeout) {
+        if (beans.getSingleton(PublishedAddress.BEAN) instanceof SmartLifecycle address && address.isRunning()) {
+            address.stop();
+        }
         if (beans.getSingleton(WEB_SERVER) instanceof SmartLifecycle server && server.isRunning()) {
             FutureTask<?> idle = new FutureTask<>(() -> null);
             try {
