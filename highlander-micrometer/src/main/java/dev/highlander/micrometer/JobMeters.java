@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
-/** The meters of one job while an open singleton has it. Its tag is {@code name}, because Prometheus uses {@code job} for the application. */
+/** The meters of one job of an open singleton. Its tag is {@code name}, because Prometheus uses {@code job} for the application. */
 final class JobMeters {
     private final Meters meters;
     private final Supplier<Optional<Singleton>> owner;

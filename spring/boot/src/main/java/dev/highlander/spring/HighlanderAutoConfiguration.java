@@ -3,6 +3,7 @@ package dev.highlander.spring;
 import dev.highlander.Highlander;
 import dev.highlander.Location;
 import dev.highlander.SingletonListener;
+import dev.highlander.internal.node.FrameworkAccess;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Locks;
 import dev.highlander.spring.internal.DeclaredProperties;
@@ -36,6 +37,7 @@ import dev.highlander.supervisor.ChildSpec;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ThreadFactory;
 import org.springframework.aot.hint.annotation.RegisterReflectionForBinding;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
@@ -190,7 +192,10 @@ public class HighlanderAutoConfiguration {
             Environment environment,
             ObjectProvider<SingletonListener> listeners,
             ObjectProvider<HighlanderCustomizer> customizers) {
-        Highlander plain = Highlander.with(locks).withoutShutdownHook();
+        ThreadFactory jobThreads = environment.getProperty("spring.threads.virtual.enabled", Boolean.class, false)
+                ? Thread.ofVirtual().inheritInheritableThreadLocals(false).factory()
+                : null;
+        Highlander plain = FrameworkAccess.withJobThreads(Highlander.with(locks).withoutShutdownHook(), jobThreads);
         Highlander highlander =
                 LockProblems.checked("highlander.stand-aside", () -> plain.standAside(properties.standAside()));
         highlander = highlander.backoff(LockProblems.checked(

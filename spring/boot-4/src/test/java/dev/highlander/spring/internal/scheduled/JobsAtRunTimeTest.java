@@ -7,18 +7,23 @@ import dev.highlander.Highlander;
 import dev.highlander.Singleton;
 import dev.highlander.State;
 import dev.highlander.guide.TenantReports;
+import dev.highlander.job.JobSpec;
 import dev.highlander.job.Schedule;
 import dev.highlander.spring.Fakes;
+import dev.highlander.supervisor.ChildSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ThreadFactory;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.DisposableBean;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
@@ -45,6 +50,46 @@ class JobsAtRunTimeTest extends ScheduledFixture {
                     closing.join();
                     assertThat(List.of(ran.next(), ran.next())).containsExactly("finished", "destroyed");
                 });
+    }
+
+    @Test
+    void a_job_gets_the_virtual_threads_of_its_application_unless_it_is_a_bean_or_names_its_threads() {
+        assertThat(threadsOfJobs("spring.threads.virtual.enabled=true"))
+                .containsExactlyInAnyOrder(
+                        "scheduled virtual", "started virtual", "own platform", "of-child platform", "bean platform");
+        assertThat(threadsOfJobs("spring.threads.virtual.enabled=false")).allMatch(each -> each.endsWith(" platform"));
+    }
+
+    private List<String> threadsOfJobs(String property) {
+        List<String> threads = new ArrayList<>();
+        ThreadFactory platform = Thread.ofPlatform().daemon().factory();
+        application()
+                .withPropertyValues(property)
+                .withInitializer(context -> ((GenericApplicationContext) context)
+                        .registerBean(
+                                ChildSpec.class,
+                                () -> context.getBean(Highlander.class).jobs("bean", tellsItsThread("bean"))))
+                .run(context -> {
+                    Highlander highlander = context.getBean(Highlander.class);
+                    highlander.outlast(Duration.ZERO).schedule(tellsItsThread("scheduled"));
+                    highlander.start(highlander.jobs(
+                            "two",
+                            tellsItsThread("started"),
+                            tellsItsThread("own").threads(platform)));
+                    highlander.start(
+                            highlander.jobs("one", tellsItsThread("of-child")).threads(platform));
+                    while (threads.size() < 5) {
+                        threads.add(ran.next());
+                    }
+                });
+        return threads;
+    }
+
+    private JobSpec tellsItsThread(String name) {
+        return JobSpec.of(
+                name,
+                Schedule.oncePerTerm(),
+                run -> ran.tell(name + (Thread.currentThread().isVirtual() ? " virtual" : " platform")));
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.highlander.spring.internal.singleton;
 import dev.highlander.Highlander;
 import dev.highlander.Singleton;
 import dev.highlander.internal.node.DefaultGrace;
+import dev.highlander.internal.node.FrameworkAccess;
 import dev.highlander.lock.Key;
 import dev.highlander.spring.internal.actuator.LocksWatch;
 import dev.highlander.spring.internal.scheduled.ScheduledJobs;
@@ -69,8 +70,9 @@ record SingletonBean(
         }
     }
 
+    /** A scheduled method has the threads of its scheduler, and a {@code ChildSpec} bean keeps those of its spec. */
     Singleton start(LocksWatch health) {
-        Singleton singleton = highlander.start(key, child);
+        Singleton singleton = FrameworkAccess.withJobThreads(highlander, null).start(key, child);
         if (watch != null) {
             watch.follow(singleton, health);
         }
