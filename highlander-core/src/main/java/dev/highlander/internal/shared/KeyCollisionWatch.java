@@ -9,11 +9,13 @@ import dev.highlander.lock.Locks;
 import dev.highlander.lock.Messages;
 import dev.highlander.lock.Namespace;
 import dev.highlander.spi.Conditions;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.WeakHashMap;
 import java.util.stream.Stream;
 import javax.annotation.concurrent.GuardedBy;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +30,12 @@ public final class KeyCollisionWatch {
 
     private static final String IDLE = "node-idle";
     private static final int HASH_DIGITS = 16;
+
+    /** By the messages of each node, because these stay the same behind a wrapper of its locks. */
+    private static final Map<Messages, Identity> IDENTITIES = Collections.synchronizedMap(new WeakHashMap<>());
+
+    /** What a node has made of its settings {@code application} and {@code namespace}, wherever they came from. */
+    public record Identity(String application, Namespace namespace) {}
 
     private final Namespace namespace;
     private final Conditions conditions;
@@ -58,6 +66,7 @@ public final class KeyCollisionWatch {
         }
         Applications applications = new Applications(name, namespace);
         Messages messages = locks.messages().orElseThrow();
+        IDENTITIES.put(messages, new Identity(name, namespace));
         messages.listen(text -> {
             if (text.startsWith(Applications.INTRODUCTION)) {
                 applications.heard(text, hashed(), locks.time().nanos());
@@ -73,6 +82,11 @@ public final class KeyCollisionWatch {
             }
             act(applications, locks, messages);
         });
+    }
+
+    /** Empty if the lock service has no setting {@code application}, or if nothing identifies this one. */
+    public static Optional<Identity> identityOf(Messages ofNode) {
+        return Optional.ofNullable(IDENTITIES.get(ofNode));
     }
 
     /** The answer of {@code node} to {@link #WHO_IS_IDLE}. */

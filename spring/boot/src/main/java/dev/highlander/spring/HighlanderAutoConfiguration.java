@@ -24,6 +24,7 @@ import dev.highlander.spring.internal.locks.SwitchedOffLocks;
 import dev.highlander.spring.internal.locks.WaitAdvice;
 import dev.highlander.spring.internal.messaging.Receivers;
 import dev.highlander.spring.internal.singleton.BusyExecutors;
+import dev.highlander.spring.internal.singleton.OtherApplicationCheck;
 import dev.highlander.spring.internal.singleton.OtherContextCheck;
 import dev.highlander.spring.internal.singleton.RetryGuard;
 import dev.highlander.spring.internal.singleton.RunsLifecycle;
@@ -242,6 +243,17 @@ public class HighlanderAutoConfiguration {
     @Bean
     LocksHealth highlanderLocksHealth(Locks locks, Highlander highlander, LocksWatch watch) {
         return new LocksHealth(locks, highlander, watch);
+    }
+
+    @Bean
+    OtherApplicationCheck highlanderOtherApplications(
+            Highlander highlander, Locks locks, ConfigurableListableBeanFactory beans, Environment environment) {
+        boolean mayRefuse = beans.containsBeanDefinition(WaitAdvice.LOCKS)
+                && !Binder.get(environment)
+                        .bind("highlander.namespace", String.class)
+                        .isBound()
+                && new DeclaredProperties(environment).isOn("highlander.candidate");
+        return new OtherApplicationCheck(highlander, locks, beans, mayRefuse);
     }
 
     @Bean

@@ -11,7 +11,7 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 /** Advises a test or a developer on how to make singletons run without a wait. */
 public final class WaitAdvice {
     /** The starter's bean of the locks. It is absent if the application or the test defines its own. */
-    static final String LOCKS = "highlanderLocks";
+    public static final String LOCKS = "highlanderLocks";
 
     private static final String FOR_DEVELOPER =
             "Singletons may wait after a start, and for minutes after a hard stop during a run."
