@@ -118,9 +118,11 @@ final class HikariBag {
         for (Object entry : List.copyOf(entries).reversed()) {
             if (state.getInt(entry) != FREE) {
                 continue;
-            } else if (!isContested(entry)) {
+            }
+            if (!isContested(entry)) {
                 return entry;
-            } else if (longestIdle == null || lastUse.getLong(entry) - lastUse.getLong(longestIdle) < 0) {
+            }
+            if (longestIdle == null || lastUse.getLong(entry) - lastUse.getLong(longestIdle) < 0) {
                 longestIdle = entry;
             }
         }
