@@ -39,11 +39,12 @@ class RedisTest {
     }
 
     @Test
-    void explain_promises_one_copy_only_if_the_number_of_servers_is_stated() {
+    void explain_promises_one_copy_and_names_what_it_assumes_of_the_servers() {
         assertThat(output(0, "explain", "--locks=redis-sentinel://127.0.0.1?master=main&servers=3"))
                 .contains("never run at once", "unless 2 of them acknowledge");
-        assertThat(output(0, "explain", "--locks=redis://127.0.0.1"))
-                .contains("Two copies can run at once", "servers=1");
+        assertThat(output(0, "explain", "--locks=redis://127.0.0.1")).contains("never run at once", "servers=1");
+        assertThat(output(0, "explain", "--locks=redis://127.0.0.1", "--lease=4s"))
+                .contains("Two copies can run at once", "below 5 s");
     }
 
     @Test

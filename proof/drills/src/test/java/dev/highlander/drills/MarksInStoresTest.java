@@ -3,7 +3,6 @@ package dev.highlander.drills;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.mongodb.client.MongoDatabase;
 import dev.highlander.Highlander;
 import dev.highlander.Singleton;
 import dev.highlander.Term;
@@ -19,7 +18,6 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import org.bson.Document;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
@@ -51,15 +49,7 @@ class MarksInStoresTest {
         try (MongoServer production = MongoServer.start();
                 MongoServer staging = MongoServer.start()) {
             long ofProduction = assertTwoNodesShareTheMark(production.url());
-            MongoDatabase original = production.client().getDatabase(MongoServer.DATABASE);
-            for (String collection : original.listCollectionNames()) {
-                for (Document each : original.getCollection(collection).find()) {
-                    staging.client()
-                            .getDatabase(MongoServer.DATABASE)
-                            .getCollection(collection)
-                            .insertOne(each);
-                }
-            }
+            staging.restoreDumpOf(production);
 
             assertThat(marksOfNewNode(staging.url()).ofAnyWork()).isNotEmpty().doesNotContain(ofProduction);
         }

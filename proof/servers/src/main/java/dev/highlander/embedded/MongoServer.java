@@ -9,6 +9,7 @@ import com.mongodb.MongoCredential;
 import com.mongodb.MongoException;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
+import com.mongodb.client.MongoDatabase;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -173,6 +174,16 @@ public final class MongoServer implements LocalServer {
     /** Runs a command on the database {@code admin}, such as <code>{hello: 1}</code>. */
     public Document command(String json) {
         return client.getDatabase(ADMIN).runCommand(Document.parse(json));
+    }
+
+    /** Copies the documents of {@link #DATABASE} from {@code original}, as a dump and its restore do. */
+    public void restoreDumpOf(MongoServer original) {
+        MongoDatabase from = original.client.getDatabase(DATABASE);
+        for (String collection : from.listCollectionNames()) {
+            from.getCollection(collection)
+                    .find()
+                    .forEach(client.getDatabase(DATABASE).getCollection(collection)::insertOne);
+        }
     }
 
     /** Stops the process until {@link #resume}. Its connections stay open. */
