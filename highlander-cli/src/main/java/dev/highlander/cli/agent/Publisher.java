@@ -107,6 +107,12 @@ final class Publisher {
         }
     }
 
+    /** Stores that a shared key has left the file. {@code token} is that of its last term on this agent. */
+    void sharedKeyRemoved(Key key, long token) {
+        keys.retire(key, token);
+        jobsChanged();
+    }
+
     /** Stores that this agent has stopped in order. Call this after the release of its keys. */
     CompletableFuture<Void> stopped() {
         keys.stopped();

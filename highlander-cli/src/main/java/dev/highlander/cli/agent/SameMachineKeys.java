@@ -14,15 +14,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ObjLongConsumer;
 
 /** Claims the key of each {@code same-machine} for as long as this agent has one of its jobs. Used under the agent's lock. */
 final class SameMachineKeys {
     private final Agent.Parts parts;
     private final Highlander highlander;
+    private final ObjLongConsumer<Key> whenRemoved;
     private final Map<Key, SameMachineGroup> machines = new HashMap<>();
     private final Map<Key, Singleton> claimed = new HashMap<>();
 
-    SameMachineKeys(Agent.Parts parts, Highlander highlander) {
+    /** The token of each key's latest term on this agent, even if its child has not started. Listeners write it without the lock. */
+    private final Map<Key, Long> lastTokens = new ConcurrentHashMap<>();
+
+    /** {@code whenRemoved} gets each key that this agent has held and has now given up for good, with its last token. */
+    SameMachineKeys(Agent.Parts parts, Highlander highlander, ObjLongConsumer<Key> whenRemoved) {
+        this.whenRemoved = whenRemoved;
         this.parts = parts;
         this.highlander = highlander;
     }
@@ -57,11 +65,13 @@ final class SameMachineKeys {
                     name,
                     _ -> highlander
                             .listener(new JobNarrator(parts.narrator().about(name.toString()), "its jobs", true))
+                            .listener(change -> change.token().ifPresent(token -> lastTokens.put(name, token)))
                             .start(name, AgentJobRecipe.sharedKey(named(name), parts.file(), parts.limited(mobility))));
         });
         claimed.forEach((name, singleton) -> {
             if (!wanted.containsKey(name)) {
                 singleton.close(); // returns at once, because all its jobs have ended
+                Optional.ofNullable(lastTokens.remove(name)).ifPresent(token -> whenRemoved.accept(name, token));
             }
         });
         claimed.keySet().retainAll(wanted.keySet());

@@ -9,6 +9,9 @@ public final class Endings {
     public static final String SKIPPED = "skipped";
     public static final String TIMED_OUT = "timed out";
 
+    /** An operator's move or step-down. The balance of agents, a drain and a pause end a term as "stepped down". */
+    public static final String MOVED = "moved on request";
+
     private static final Set<String> FAILURES = Set.of(
             of(Reason.FAILED), of(Reason.START_FAILED), of(Reason.NO_PROGRESS), of(Reason.CRASH_LOOP), TIMED_OUT);
 

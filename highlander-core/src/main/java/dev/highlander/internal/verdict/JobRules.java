@@ -44,8 +44,11 @@ final class JobRules {
         this.facts = facts;
         this.ofKey = ofKey;
         this.reading = reading;
+        // A drain drops a waiting manual run while an older run goes on, whose outcome then settles nothing.
         runsAgain = ofKey == KeyState.RUNNING
-                && job.running().filter(run -> !Entries.isToldToEnd(run)).isPresent();
+                && job.history().stream()
+                        .takeWhile(run -> !Entries.isResult(run))
+                        .anyMatch(run -> run.isOpen() && !Entries.isToldToEnd(run));
         of = job.name().equals(job.key().toString()) ? "" : " of " + job.name();
     }
 
@@ -80,6 +83,13 @@ final class JobRules {
                     + ". Otherwise deploy it again.";
             concerns.replaceAll(found -> found.with(NOTE, remedy));
         }
+        if (reading.waitingManualRuns().contains(JobRecord.idOf(job.key(), job.name()))) {
+            concerns.add(
+                    NOTE.of(
+                            Code.RUN_WAITING,
+                            "A manual run" + of + " is waiting for its turn.",
+                            "It begins after the run in progress. It is dropped if the key leaves its node first, as in a drain."));
+        }
         concerns.addAll(0, shared);
         Concern.dropNote(concerns, Code.NO_NODE, Code.JOB_WITHOUT_NODE);
         KeyState own = job.running().isPresent() ? KeyState.RUNNING : hasFailed ? KeyState.FAILED : KeyState.IDLE;
@@ -93,9 +103,12 @@ final class JobRules {
 
     /** No node can start a command that cron starts. */
     private String runNow() {
-        return CommandRuns.isScheduled(job.schedule())
-                ? "run the job now with " + command("start")
-                : "run its command again";
+        if (!CommandRuns.isScheduled(job.schedule())) {
+            return "run its command again";
+        }
+        return facts.holders().isEmpty() || ofKey == KeyState.SILENT
+                ? "run the job again once a node has it"
+                : "run the job now with " + command("start");
     }
 
     private String ifNeeded() {
@@ -193,7 +206,11 @@ final class JobRules {
                                 KeyRules.readFailure(facts) + ". If this duration is normal, raise its time limit. "
                                         + fix);
                     case MISSED ->
-                        PROBLEM.of(Code.RUN_MISSED, "The last scheduled run" + of + " was missed" + detail, ifNeeded);
+                        PROBLEM.of(
+                                Code.RUN_MISSED,
+                                "The last " + (run.byHand() ? "manual" : "scheduled") + " run" + of + " was missed"
+                                        + detail,
+                                ifNeeded);
                     case LOST -> WARNING.of(Code.RUN_LOST, last + " was lost" + detail, ifNeeded);
                     case UNKNOWN ->
                         isNew()

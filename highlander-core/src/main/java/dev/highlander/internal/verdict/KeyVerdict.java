@@ -18,6 +18,7 @@ import java.util.Optional;
 /**
  * The state of one key, and its concerns, which include those of its jobs.
  *
+ * @param isShared whether a {@code same-machine} names this key, or did so when an agent last had the key
  * @param mayBeWorking whether a copy has started, and is neither stuck nor in a crash loop. Only its node can confirm that it works
  * @param entries the key's entries in the lock service, that of a running holder first
  * @param standbys empty if they are unknown
@@ -31,6 +32,7 @@ import java.util.Optional;
 public record KeyVerdict(
         Key key,
         KeyState state,
+        boolean isShared,
         boolean mayBeWorking,
         List<Entry> entries,
         Optional<List<String>> standbys,

@@ -1,6 +1,7 @@
 package dev.highlander.internal.verdict;
 
 import dev.highlander.internal.access.LeasedDirectory;
+import dev.highlander.internal.job.RunRequestMessage;
 import dev.highlander.internal.job.record.KeyRecords;
 import dev.highlander.internal.job.request.Departures;
 import dev.highlander.internal.job.request.History;
@@ -129,6 +130,7 @@ public final class NamespaceReader {
                 status.status().standstills(),
                 history.jobs(),
                 jobs.pendingRetries(at),
+                RunRequestMessage.Waiting.idsIn(heard),
                 jobs.endedByPause(),
                 jobs.unoffered(),
                 keyRecords,

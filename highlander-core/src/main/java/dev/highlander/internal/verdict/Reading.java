@@ -35,6 +35,7 @@ import java.util.stream.Stream;
  * @param isListedAs see {@code KeyDirectory.isListedAs}
  * @param jobs includes the jobs that have left their job file
  * @param pendingRetries the ids of the records of the jobs that wait for a retry
+ * @param waitingManualRuns the ids of the records of the jobs whose holders report a manual run that has yet to begin
  * @param endedByPause the ids of the records that a term has last written when it stopped for a pause
  * @param unoffered the ids of the records of the scheduled jobs that no answering node has
  * @param keyRecords the records about keys, among which are the acknowledgements
@@ -49,6 +50,7 @@ public record Reading(
         List<Standstill> standstills,
         List<JobStatus> jobs,
         Set<String> pendingRetries,
+        Set<String> waitingManualRuns,
         Set<String> endedByPause,
         Set<String> unoffered,
         Map<String, String> keyRecords,

@@ -13,6 +13,7 @@ import dev.highlander.internal.job.RunRequestMessage.Start;
 import dev.highlander.internal.job.RunRequestMessage.Stop;
 import dev.highlander.internal.job.RunRequestMessage.Ticket;
 import dev.highlander.internal.job.RunRequestMessage.Trouble;
+import dev.highlander.internal.job.RunRequestMessage.Waiting;
 import dev.highlander.internal.job.record.RunId;
 import dev.highlander.lock.Key;
 import java.io.IOException;
@@ -45,7 +46,8 @@ class RunRequestMessageTest {
                 new Answer("7", KEY, JOB, Decision.STOPS, "x"),
                 new Answer("7", KEY, JOB, Decision.ENDED, "x"),
                 new Answer("7", KEY, JOB, Decision.NOT_RUNNING, "x"),
-                new Trouble("7", "web:1", "No table."));
+                new Trouble("7", "web:1", "No table."),
+                new Waiting(KEY, JOB));
 
         assertThat(RunRequestMessage.parse(String.join(";", lines))).isEqualTo(meanings);
         assertThat(meanings.stream().map(RunRequestMessage::write)).isEqualTo(lines);

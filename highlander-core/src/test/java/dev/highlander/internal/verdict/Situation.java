@@ -346,6 +346,7 @@ final class Situation {
                 standstills,
                 jobs,
                 pendingRetries,
+                Set.of(),
                 endedByPause,
                 unoffered,
                 keyRecords,

@@ -572,12 +572,14 @@ class VerdictTest {
     }
 
     @Test
-    void the_headline_counts_the_rows_of_the_page_and_the_general_concerns() {
-        Situation twoOfThreeJobs = running().job(FAILED).job(FAILED).job(SUCCEEDED);
+    void the_headline_counts_the_listed_concerns_and_the_keys_that_share_one() {
+        Situation twoKeysOfOneNode = nothing()
+                .listed("a", KeyDirectory.State.SILENT, OptionalLong.of(1))
+                .listed(Key.of("poller"), "a", KeyDirectory.State.SILENT, OptionalLong.of(2));
         Situation twoFindings = running().deadAgent().trouble("a", HAS, true);
 
-        assertThat(twoOfThreeJobs.otherAgent(true).verdict().headline()).isEqualTo("3 problems");
-        assertThat(twoFindings.verdict().headline()).isEqualTo("1 problem");
+        assertThat(twoKeysOfOneNode.otherAgent(true).verdict().headline()).isEqualTo("2 problems (2 keys affected)");
+        assertThat(twoFindings.verdict().headline()).isEqualTo("1 problem, 1 warning");
         assertThat(running().job(FAILED).unsentNotice().verdict().headline()).isEqualTo("1 problem, 1 warning");
     }
 

@@ -1,6 +1,7 @@
 package dev.highlander.page.internal;
 
 import dev.highlander.Standstill;
+import dev.highlander.internal.job.record.FailedRuns;
 import dev.highlander.internal.singleton.Endings;
 import dev.highlander.internal.verdict.Concern;
 import dev.highlander.internal.verdict.Concern.Level;
@@ -15,6 +16,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
@@ -80,16 +82,15 @@ public record Picture(
             List<JobView> jobs,
             List<TermView> terms,
             List<Interruption> interruptions) {
-        /** The latest lost or failed term stays in a shortened list, unless this many have followed it. */
-        private static final int MAX_AFTER_LOSS = 20;
+        /** A shortened list keeps the latest loss or failure, and an operator's latest move, unless this many terms have followed. */
+        private static final int MAX_AFTER_RARE_END = 20;
 
         KeyView withLatest(int max) {
             List<JobView> shortened =
                     jobs.stream().map(job -> job.withLatest(max)).toList();
-            int beforeLoss = (int) terms.stream()
-                    .takeWhile(term -> !term.lost && !Endings.isFailure(term.reason.orElse("")))
-                    .count();
-            int kept = beforeLoss < Math.min(terms.size(), MAX_AFTER_LOSS) ? Math.max(max, beforeLoss + 1) : max;
+            int toLoss = lengthUpTo(term -> term.lost || Endings.isFailure(term.reason.orElse("")));
+            int toMove = lengthUpTo(term -> term.reason.equals(Optional.of(Endings.MOVED)));
+            int kept = Math.max(max, Math.max(toLoss, toMove));
             return new KeyView(
                     key,
                     state,
@@ -103,6 +104,12 @@ public record Picture(
                     first(interruptions, max));
         }
 
+        /** The number of terms up to the latest rare one. Zero if there is none, or if it is too old. */
+        private int lengthUpTo(Predicate<TermView> isRare) {
+            int before = (int) terms.stream().takeWhile(isRare.negate()).count();
+            return before < Math.min(terms.size(), MAX_AFTER_RARE_END) ? before + 1 : 0;
+        }
+
         int entries(int max) {
             return Math.min(terms.size(), max)
                     + Math.min(interruptions.size(), max)
@@ -112,6 +119,11 @@ public record Picture(
         }
     }
 
+    /**
+     * One job.
+     *
+     * @param failed whether a run has failed since the last success, even if the job is running again
+     */
     record JobView(
             String name,
             KeyState state,
@@ -120,6 +132,8 @@ public record Picture(
             Optional<Instant> next,
             Optional<Instant> lastSuccess,
             boolean overdue,
+            boolean failed,
+            boolean manualRunWaiting,
             Optional<String> problem,
             List<RunRecord> runs) {
         static JobView of(KeyVerdict.Job verdict) {
@@ -132,12 +146,34 @@ public record Picture(
                     job.next(),
                     job.lastSuccess(),
                     job.overdue(),
+                    hasFailedSinceSuccess(job),
+                    verdict.concerns().stream().map(Concern::code).anyMatch(Concern.Code.RUN_WAITING.name()::equals),
                     job.problem(),
                     job.history());
         }
 
+        /** A full history keeps the last failure, but may have dropped a success after it. */
+        private static boolean hasFailedSinceSuccess(JobStatus job) {
+            return job.history().stream()
+                    .takeWhile(run -> run.outcome() != RunRecord.Outcome.SUCCEEDED)
+                    .filter(FailedRuns::hasFailed)
+                    .flatMap(run -> run.began().stream())
+                    .anyMatch(began -> job.lastSuccess().filter(began::isBefore).isEmpty());
+        }
+
         JobView withLatest(int max) {
-            return new JobView(name, state, level, schedule, next, lastSuccess, overdue, problem, first(runs, max));
+            return new JobView(
+                    name,
+                    state,
+                    level,
+                    schedule,
+                    next,
+                    lastSuccess,
+                    overdue,
+                    failed,
+                    manualRunWaiting,
+                    problem,
+                    first(runs, max));
         }
     }
 

@@ -2,6 +2,7 @@ package dev.highlander.page.internal;
 
 import dev.highlander.internal.verdict.Concern;
 import dev.highlander.internal.verdict.JobFiles;
+import dev.highlander.internal.verdict.KeyState;
 import dev.highlander.internal.verdict.KeyVerdict;
 import dev.highlander.internal.verdict.NodeVerdict;
 import dev.highlander.internal.verdict.Reading;
@@ -93,7 +94,11 @@ final class ReadingHistory {
         for (KeyVerdict key : judged.keys()) {
             SeenTerms terms = seen.computeIfAbsent(key.key().normal(), any -> new SeenTerms());
             terms.add(key, node -> circumstance(key, node, reading, hadFailed), reading, readUntil);
-            views.add(view(key, Optional.ofNullable(shared.get(key.key().normal())), terms));
+            if (!key.isShared()) {
+                views.add(view(key, Optional.ofNullable(shared.get(key.key().normal())), terms));
+            } else if (key.state() != KeyState.GONE) {
+                views.add(view(key, Optional.of(key.key().toString()), terms));
+            }
         }
         keys = List.copyOf(views);
         nodesSeen.values().removeIf(now.minus(NODE_KEPT)::isAfter);
@@ -106,10 +111,7 @@ final class ReadingHistory {
     private static Map<Key, String> sharedKeys(JobFiles files) {
         Map<Key, String> shared = new HashMap<>();
         for (JobFiles.Job job : files.jobs()) {
-            job.sameMachine().ifPresent(name -> {
-                shared.put(Key.parse(job.key()).normal(), name);
-                shared.put(Key.parse(name).normal(), name);
-            });
+            job.sameMachine().ifPresent(name -> shared.put(Key.parse(job.key()).normal(), name));
         }
         return shared;
     }

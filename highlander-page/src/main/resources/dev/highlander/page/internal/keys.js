@@ -9,7 +9,7 @@ const COLUMNS = {
   'Node': ({ key }) => key.holder?.node,
   'Standing by': ({ key }) => key.standbys?.length,
   'Last run': ({ job }) => (job?.runs.length ? Date.parse(timeOfRun(lastRun(job))) : undefined),
-  'Next run': ({ key, job }) => (job?.next && !key.pause ? Date.parse(job.next) : undefined),
+  'Next run': ({ key, job }) => (job?.next && !key.pause && !needsNode(key) ? Date.parse(job.next) : undefined),
 };
 const ORDER_STORAGE = API + 'order';
 const collator = new Intl.Collator('en', { numeric: true });
@@ -28,13 +28,13 @@ function rowsOf(keys) {
 // Groups the rows that match the filter. The chosen group stays when it becomes empty.
 function groupsOf(all) {
   const word = state.filter.trim().toLowerCase();
-  const wordsOf = row => [row.name, row.key.holder?.node, labelOf(row.state), row.job && outcomeOf(row.job, lastRun(row.job))?.[0]];
+  const wordsOf = row => [row.name, row.key.holder?.node, labelOf(row.state), row.job?.failed ? labelOf('failed') : '', row.job && outcomeOf(row.job, lastRun(row.job))?.[0]];
   const rows = all.filter(row => wordsOf(row).some(text => text?.toLowerCase().includes(word)));
   return [
     { id: 'all', label: 'All', rows },
     { id: 'selected', label: 'Selected', rows: rows.filter(row => state.selected?.has(row.key.key)) },
     { id: 'urgent', label: 'Needs attention', rows: rows.filter(row => isUrgent(row.level)) },
-    ...Object.keys(STATES).map(id => ({ id, label: labelOf(id), rows: rows.filter(row => row.state === id) })),
+    ...Object.keys(STATES).map(id => ({ id, label: labelOf(id), rows: rows.filter(row => row.state === id || (id === 'failed' && row.job?.failed)) })),
   ].filter(group => group.rows.length || ['all', state.group].includes(group.id));
 }
 
@@ -115,6 +115,7 @@ function keyCells(row) {
     h('div.name', h('a', { href: linkTo(key.key) }, h('bdi', key.key), job && job.name !== key.key && [' / ', h('bdi', job.name)]),
       below(job ? scheduleOf(job) || 'job' : isSharedKey(key) ? 'keeps its jobs on one machine' : 'singleton')),
     h('div', failure ? h('a.state', { href: failure }, stateBadge(row)) : stateBadge(row),
+      job?.failed && row.state !== 'failed' && below(h('a', { href: linkToFailure(key, job) ?? linkTo(key.key) }, 'failed earlier')),
       hasSharedPause(key) && below('with ', keyLink(key.pause.name))),
     key.holder && h('div', nodeName(key.holder.node), key.holder.since && below('since ', clock(heldSince(key)))),
     standbys(key),
@@ -139,9 +140,14 @@ function lastRunOf(key, job) {
     below(relative(timeOfRun(run))));
 }
 
+// A tick is a promise only if a node holds the key, or is about to take it.
+const needsNode = key => !hasWorkingHolder(key) && !key.standbys?.length;
+
 function nextRunOf(key, job) {
+  if (job.manualRunWaiting) return h('div', 'a manual run waits', job.next && !key.pause && below('scheduled ', relative(job.next)));
   if (key.pause) return faint('when resumed');
   if (isOfCron(job)) return faint('by cron');
+  if (needsNode(key) && !job.overdue) return faint(isWhole() ? 'needs a node' : 'not known');
   if (!job.next) return faint(job.overdue ? 'overdue' : job.runs.length ? 'none' : 'not known yet');
   const isDue = Date.parse(job.next) < now();
   return h('div', job.overdue ? h('span.outcome.' + (TONES[job.level] ?? 'plain'), 'Overdue') : isDue ? 'due' : relative(job.next), below(clock(job.next)));

@@ -44,7 +44,7 @@ function alarm() {
   if (failure) return ['No connection.', failure + shown];
   // The concerns of a picture already have the error.
   const effect = picture?.at && 'If the nodes have lost it too, singletons stop and no run begins. They resume by themselves after it is back.';
-  if (picture?.error) return ['The lock service is unavailable.', (effect || picture.error) + shown];
+  if (picture?.error) return ['The lock service is unavailable.', (effect || withLocalTimes(picture.error)) + shown];
   // An answer also ages while the tab is hidden or the computer sleeps, which is no fault of the lock service.
   return picture && ageOfPicture(state.receivedAt) > STALE_AFTER ? ['The lock service does not answer.', shown.trim()] : null;
 }

@@ -22,8 +22,7 @@ function eventsOf(keys) {
   const events = [];
   const earliest = new Map();
   for (const move of all) {
-    // The ledger has one reason for a pause, a drain and a handover, so only their texts tell them apart.
-    const id = `${causeOf(move)} ${move.term.reason && endOf(move.term)} ${move.term.node}`;
+    const id = `${causeOf(move)} ${move.term.node}`;
     if (!earliest.has(id) || !belongsTo(earliest.get(id), move)) {
       events.push([]);
       earliest.set(id, events.at(-1));
@@ -41,14 +40,18 @@ const isFailure = move => ['lost', 'node_gone', 'outage', 'long gap'].includes(c
 const gapOf = ({ term, time }) => (term.precision === 'at_latest' ? Infinity : term.ended ? time - Date.parse(term.ended) : 0);
 
 // Without a ledger no cause is recorded. If the page has seen nothing either, only its longer gap tells a takeover from a handover.
-const causeOf = move => (move.term.lost ? 'lost' : move.term.reason ?? move.term.seen ?? (gapOf(move) > LONG_GAP ? 'long gap' : 'short gap'));
+function causeOf(move) {
+  const { lost, reason, seen } = move.term;
+  if (lost) return 'lost';
+  return isStandstill(move.term) ? seen : reason ?? seen ?? (gapOf(move) > LONG_GAP ? 'long gap' : 'short gap');
+}
 
 // Each cause has its own share of the rows, so a frequent cause can't push out a rare one.
 function latestOfEachCause(events) {
   const numbers = new Map();
   return events.filter(([move]) => {
     numbers.set(causeOf(move), (numbers.get(causeOf(move)) ?? 0) + 1);
-    return numbers.get(causeOf(move)) <= (isFailure(move) ? 8 : 3);
+    return numbers.get(causeOf(move)) <= (isFailure(move) || causeOf(move) === MOVED ? 8 : 3);
   });
 }
 

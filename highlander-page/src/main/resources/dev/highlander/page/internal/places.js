@@ -40,7 +40,14 @@ function revealOutput(takesFocus) {
   const panel = document.querySelector('.opened')?.parentElement;
   if (takesFocus) (panel?.querySelector('a.line') ?? byId('title')).focus({ preventScroll: Boolean(panel) });
   panel?.scrollIntoView({ block: 'nearest' });
+  // The reason for a failure is at the end of the text, which the facts above it may push off a small screen.
+  [...document.querySelectorAll('.opened pre')].at(state.route.run ? -1 : 0)?.scrollIntoView({ block: 'nearest' });
   return state.pictureOf === state.route.key && !state.output?.isLoading;
 }
 
 addEventListener('hashchange', follow);
+
+// A link to the open run changes no address, so the browser would ignore it.
+document.addEventListener('click', event => {
+  if (state.route.run && event.target.closest('a')?.hash === location.hash && subjectOfOutput()) loadOutput(true);
+});

@@ -9,7 +9,7 @@ const ACTIONS = {
   resume: ['Resume', 'The pause ends, and a node can run this again.'],
   move: ['Move', 'The current node stops the singleton or finishes its job runs. Then the chosen node takes over.'],
   drain: ['Drain', 'The node hands all its keys over, and takes none while the drain lasts.'],
-  undrain: ['Undrain', 'The node can take keys again. Work that runs on other nodes stays there.'],
+  undrain: ['Undrain', 'The node can take keys again. Within seconds, agents may move scheduled jobs to it between their runs, to spread them evenly. All other work stays where it is.'],
 };
 
 // Another site could hide the page under its own buttons.
@@ -45,10 +45,10 @@ function linkInsteadOfLogs(command) {
 // A run may go on without its lock, so a stop needs no holder.
 function jobButtons(key, job) {
   const button = action => actionButton({ action, name: key.key, job: job.name });
-  const isRunning = job.state === 'running' || job.runs.some(run => run.began && !run.ended && run.outcome !== 'lost');
+  const isRunning = job.state === 'running' || (job.state !== 'missing' && job.runs.some(run => run.began && !run.ended && run.outcome !== 'lost'));
   const result = job.runs.find(run => !['skipped', 'running'].includes(run.outcome));
   const hasFailed = isUrgent(job.level) && result && result.outcome !== 'succeeded';
-  return [key.holder && button('start'), isRunning && button('stop'), hasFailed && state.picture.history.storesRuns && button('acknowledge')];
+  return [hasWorkingHolder(key) && button('start'), isRunning && button('stop'), hasFailed && state.picture.history.storesRuns && button('acknowledge')];
 }
 
 const workingNodes = () => state.picture.nodes.filter(node => node.state === 'up' && !node.drain).map(node => node.name);
@@ -104,5 +104,5 @@ function showAnswers() {
   show(byId('answers'), answers.map(answer => h('div.answer', { 'data-id': answer.id },
     h('div.line', badge(answer.verdict), h('strong', h('bdi', answer.title)),
       answer.verdict[1] !== 'busy' && h('button', { type: 'button', do: () => dismiss(answer) }, 'Close')),
-    answer.lines.map(line => h('p', line)))));
+    answer.lines.map(line => h('p', withLocalTimes(line))))));
 }

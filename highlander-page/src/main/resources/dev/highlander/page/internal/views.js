@@ -29,7 +29,8 @@ function concernList(concerns) {
   return concerns.length > 0 && [
     h('ul.concerns', shown.map(({ level, what, remedy, keys, unknown }) => h('li', { 'data-id': what + remedy },
       badge([unknown ? 'Unknown' : capitalized(level), TONES[level]]),
-      h('div', h('p', keys.length > 0 && [someKeys(keys, 3), ': '], h('strong', what)), remedy && h('p.faint', withButtons(remedy)))))),
+      h('div', h('p', keys.length > 0 && [someKeys(keys, 3), ': '], h('strong', withLocalTimes(what))),
+        remedy && h('p.faint', withButtons(withLocalTimes(remedy))))))),
     shown.length < concerns.length && more(`Show all ${concerns.length}`, () => { state.allConcerns = true; }),
   ];
 }
@@ -110,6 +111,7 @@ const factList = facts => h('dl.facts', facts.filter(([, value]) => value).map((
 
 function jobCard(key, job) {
   const failure = job.runs.find(hasFailedOrWasStopped);
+  const opened = job.name === state.route.job && openedRun(key);
   return h('section.card', { 'data-id': 'job ' + job.name },
     h('div.heading', h('h2', 'Runs of ', h('bdi', job.name)), h('div.line', jobButtons(key, job))),
     factList([
@@ -119,8 +121,8 @@ function jobCard(key, job) {
       ['Last failure', failure && clock(timeOfRun(failure))],
     ]),
     !job.runs.length && h('p.remark', isWhole() ? 'The job has not run yet.' : 'Its runs are not known.'),
-    h('ul.runs', job.runs.map(run => {
-      const isOpen = run === runInAddress(key);
+    h('ul.runs', (opened && !job.runs.includes(opened) ? [...job.runs, opened] : job.runs).map(run => {
+      const isOpen = run === opened;
       return h('li', { 'data-id': idOfRun(run) },
         h('a.line', { href: isOpen ? linkTo(key.key) : linkTo(key.key, job, run), 'aria-expanded': String(isOpen) },
           badge(outcomeOf(job, run)), h('span.whole', clock(timeOfRun(run))), nodeName(run.node), faint(h('bdi', remarksOn(run)))),

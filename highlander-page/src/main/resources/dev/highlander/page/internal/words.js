@@ -71,6 +71,10 @@ function clock(time) {
   return (dayOf(date) === dayOf(new Date(now())) ? '' : dayOf(date) + ' ') + timeOf(date);
 }
 
+// The server writes the times in its messages in UTC. A time within a longer word, or in a command, is part of a name.
+const withLocalTimes = message => message.replace(/"highlander [^"]*"|(?<![^\s(])\d{4}-\d\d-\d\dT[\d:.]{8,18}Z(?![\w/-])/g,
+  found => (Number.isNaN(Date.parse(found)) || found.startsWith('"') ? found : clock(found)));
+
 function relative(time) {
   const left = Date.parse(time) - now();
   if (Math.abs(left) < SECOND) return 'now';
@@ -103,6 +107,8 @@ function linkToFailure(key, job) {
 }
 
 const isSharedKey = key => key.sameMachine === key.key;
+// Only a holder that answers can begin a run.
+const hasWorkingHolder = key => Boolean(key.holder) && key.state !== 'silent';
 // Such a key moves only with its shared key.
 const isInGroup = key => Boolean(key.sameMachine) && !isSharedKey(key);
 const hasSharedPause = key => isInGroup(key) && Boolean(key.pause) && key.pause.name !== key.key;
@@ -137,9 +143,15 @@ function remarksOn(run) {
     run.ticks > 1 && `${run.ticks} ticks until ${clock(run.lastTick)}`,
     run.attempt > 1 && `try ${run.attempt}`,
     run.byHand && 'by hand',
-    run.detail,
+    run.detail && withLocalTimes(run.detail),
   ].filter(Boolean).join(', ');
 }
+
+// These words are part of the stored format: see Endings.
+const MOVED = 'moved on request', STEPPED_DOWN = 'stepped down';
+
+// The ledger has the same words for a pause, a drain and the balance, so only what the page has seen tells them apart.
+const isStandstill = term => term.reason === STEPPED_DOWN && ['pause', 'drain'].includes(term.seen);
 
 const CIRCUMSTANCES = {
   pause: 'The key was paused.',
@@ -155,10 +167,8 @@ const heldSince = ({ holder, terms }) => terms.find(term => term.token === holde
 function endOf(term) {
   if (!term.ended) return term.work.missed ? `Its node still holds the key, but its work is unconfirmed since ${clock(term.work.lastSeen ?? term.work.missed)}.` : 'It is still running.';
   if (term.lost) return 'Its node crashed, hung or lost its connection.';
-  // The ledger has the same stored words for the balance as for a request.
-  if (term.reason === 'stepped down') {
-    return ['pause', 'drain'].includes(term.seen) ? CIRCUMSTANCES[term.seen] : 'Planned handover, by automatic balancing or on request.';
-  }
+  if (term.reason === MOVED) return 'An operator moved it.';
+  if (term.reason === STEPPED_DOWN) return isStandstill(term) ? CIRCUMSTANCES[term.seen] : 'Planned handover, for example by automatic balancing.';
   if (term.reason) return `Its node released the key: ${term.reason}.`;
   if (CIRCUMSTANCES[term.seen]) return CIRCUMSTANCES[term.seen];
   return term.precision === 'exact' ? 'Its node released the key.' : 'The cause is not recorded.';

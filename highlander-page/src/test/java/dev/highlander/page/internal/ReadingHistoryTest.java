@@ -151,6 +151,7 @@ class ReadingHistoryTest {
                         Set.of(),
                         Set.of(),
                         Set.of(),
+                        Set.of(),
                         Map.of(),
                         true,
                         true,
@@ -453,6 +454,22 @@ class ReadingHistoryTest {
         assertThat(read(1, running("a", 1, 0)).keys())
                 .map(KeyView::sameMachine)
                 .containsExactly(Optional.of("relay"), Optional.of("relay"));
+    }
+
+    @Test
+    void a_shared_key_that_no_agent_has_any_more_goes_without_a_note() {
+        var version = new JobFiles.Version("1", Optional.of("daily"), List.of("a"));
+        files = new JobFiles(
+                List.of(),
+                List.of(new JobFiles.Job("dump", List.of(version), List.of(), List.of(), Optional.of("relay"))));
+        read(1, running("a", 1, 0));
+        files = JobFiles.NONE;
+        ledger = Optional.of(List.of(ended("a", 1, 0, 2, "closed")));
+
+        for (Picture picture : List.of(read(3), read(4))) {
+            assertThat(picture.keys()).map(KeyView::key).doesNotContain("relay");
+            assertThat(picture.concerns()).noneMatch(concern -> concern.keys().contains("relay"));
+        }
     }
 
     @Test

@@ -64,9 +64,7 @@ final class Stage implements AutoCloseable {
     void open(String jobs) throws IOException, InterruptedException {
         folder = belongings.keep(Files.createTempDirectory("highlander-demo-"));
         server = belongings.keep(PostgresServer.start(18));
-        String defaults = "defaults: {user: '%s', working-directory: '%s', grace: 1s}\njobs:\n"
-                .formatted(System.getProperty("user.name"), folder);
-        Files.writeString(folder.resolve("jobs.yaml"), defaults + jobs.indent(2));
+        write(jobs);
         Files.setPosixFilePermissions(
                 Files.writeString(folder.resolve("token"), token), PosixFilePermissions.fromString("rw-------"));
         for (String node : nodes) {
@@ -75,6 +73,18 @@ final class Stage implements AutoCloseable {
             startAgent(node);
         }
         startPage();
+    }
+
+    private void write(String jobs) throws IOException {
+        String defaults = "defaults: {user: '%s', working-directory: '%s', grace: 1s}\njobs:\n"
+                .formatted(System.getProperty("user.name"), folder);
+        Files.writeString(file("jobs.yaml"), defaults + jobs.indent(2));
+    }
+
+    /** Gives all agents other jobs. */
+    void reload(String jobs) throws IOException {
+        write(jobs);
+        nodes.forEach(node -> Signals.send("HUP", process(node).pid()));
     }
 
     List<String> nodes() {

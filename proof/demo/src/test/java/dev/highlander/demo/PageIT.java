@@ -9,6 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -326,7 +328,7 @@ class PageIT {
     }
 
     @Test
-    @Order(LAST - 2)
+    @Order(LAST - 3)
     void each_button_needs_the_token_and_gives_its_true_answer() throws Exception {
         assertThat(pressTwice("Run now: report")).startsWith("Done");
         browser.awaitText(row("report"), "Succeeded");
@@ -346,7 +348,7 @@ class PageIT {
         String holder = holderOf("poller");
         assertThat(pressTwice("Move: poller")).startsWith("Done");
         browser.type("#filter", "poller");
-        browser.awaitText(".moves", "poller " + holder, "Planned handover");
+        browser.awaitText(".moves", "poller " + holder, "An operator moved it.");
 
         assertThat(pressTwice("Drain: b")).startsWith("Done");
         browser.awaitText(".nodes [data-id=b]", "Drained", "It holds no key.");
@@ -421,7 +423,7 @@ class PageIT {
     }
 
     @Test
-    @Order(LAST - 3)
+    @Order(LAST - 4)
     void the_keyboard_is_enough_and_an_update_keeps_the_focus() {
         open();
         browser.tabTo("Filter");
@@ -448,7 +450,7 @@ class PageIT {
     }
 
     @Test
-    @Order(LAST - 2)
+    @Order(LAST - 3)
     void after_the_kill_of_a_component_the_page_and_explain_cover_the_gap_in_its_work(@TempDir Path folder)
             throws Exception {
         open();
@@ -496,7 +498,7 @@ class PageIT {
     }
 
     @Test
-    @Order(LAST - 1)
+    @Order(LAST - 2)
     void it_says_when_its_server_is_gone_and_recovers() throws Exception {
         open();
 
@@ -509,7 +511,7 @@ class PageIT {
     }
 
     @Test
-    @Order(LAST)
+    @Order(LAST - 1)
     void a_takeover_is_shown_live_with_its_gap_and_its_cause() throws Exception {
         browser.open(panel.address());
         // Otherwise the panel would kill a node by itself.
@@ -531,5 +533,57 @@ class PageIT {
         browser.click("[aria-label=Rows] button:nth-child(2)");
         browser.awaitText(".chart", "No node");
         browser.screenshot("takeover");
+    }
+
+    /** Also shows all concerns. */
+    private void killAllAgents() {
+        stage.nodes().forEach(node -> stage.strike(node, Stage.Mishap.KILL));
+        open();
+        browser.awaitText(row("invoices"), "Missing");
+        browser.awaitText(row("relay"), "Missing");
+        browser.run("document.querySelector('.summary .more button')?.click()");
+    }
+
+    @Test
+    @Order(LAST)
+    void without_agents_a_job_is_neither_due_nor_offered_to_run() throws Exception {
+        killAllAgents();
+
+        assertThat(browser.text(row("invoices") + " [data-label='Next run']")).isEqualTo("needs a node");
+        assertThat(browser.awaitText(".concerns", "The last run failed")).doesNotContain("Run now", "job now");
+        screenshots("no-agents");
+    }
+
+    @Test
+    @Order(LAST)
+    void the_headline_counts_the_entries_below_it() {
+        killAllAgents();
+
+        String[] counts = browser.run("""
+                const problems = document.querySelectorAll('.concerns .badge.bad').length;
+                return `${document.querySelector('h1').innerText.match(/(\\d+) problem/)[1]} ${problems}`;
+                """).split(" ", -1);
+
+        assertThat(counts[0]).isEqualTo(counts[1]);
+    }
+
+    @Test
+    @Order(LAST)
+    void a_time_in_a_message_is_in_the_zone_of_the_viewer() throws Exception {
+        ZoneId zone = ZoneId.of("Asia/Kathmandu");
+        browser.emulateZone(zone);
+        killAllAgents();
+        String state = stage.await("the death", json -> json.contains("died after "));
+        Instant death = Instant.parse(state.replaceFirst("(?s).*?died after (\\S+Z).*", "$1"));
+        String local = DateTimeFormatter.ISO_LOCAL_TIME.format(death.atZone(zone));
+
+        assertThat(browser.awaitText(".concerns", local + ".")).doesNotContain(death.toString());
+    }
+
+    private void screenshots(String name) throws IOException {
+        browser.emulate(1280, 800, "light");
+        browser.screenshot(name + "-1280");
+        browser.emulate(390, 664, "light");
+        browser.screenshot(name + "-390");
     }
 }

@@ -2,16 +2,23 @@ package dev.highlander.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.highlander.embedded.Ports;
+import dev.highlander.embedded.RedisServer;
 import dev.highlander.embedded.Shutdown;
 import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -39,6 +46,12 @@ class PageOverTimeIT {
                 seq 20000; printf 'ERROR the disk is full\\rok\\n'; exit 3
               schedule: '@yearly'
               preferred-nodes: [a]
+            sync:
+              shell: |
+                while [ -e %1$s/hold ]; do sleep 0.1; done
+                echo >> %1$s/runs; echo "failure $(wc -l < %1$s/runs)."; exit 3
+              schedule: '@yearly'
+              preferred-nodes: [a]
             backup: {shell: 'until [ -e %1$s/backup ]; do sleep 0.1; done', schedule: '@yearly', preferred-nodes: [b]}
             quiet: {shell: 'echo secret', schedule: '@yearly', keep-output: false, preferred-nodes: [a]}
             relay: {shell: 'echo "term $HIGHLANDER_TOKEN."; exec sleep 3600', restart: always, preferred-nodes: [a]}
@@ -55,7 +68,7 @@ class PageOverTimeIT {
         signals = folder;
         browser = belongings.keep(new Browser());
         stage.open(JOBS.formatted(signals));
-        stage.awaitCalm(6);
+        stage.awaitCalm(7);
     }
 
     @AfterEach
@@ -133,6 +146,225 @@ class PageOverTimeIT {
 
             browser.awaitText("pre", "ERROR");
             browser.awaitTrue("document.querySelector('pre').getBoundingClientRect().top < innerHeight / 2");
+        }
+    }
+
+    @Test
+    @Order(3)
+    void the_end_of_the_output_is_in_sight_after_the_password_and_after_a_second_tap() throws Exception {
+        String isEndInSight = """
+                ((bottom = document.querySelector('pre')?.getBoundingClientRect().bottom) =>
+                  bottom > 100 && bottom <= innerHeight + 1)()""";
+        for (int[] size : new int[][] {{1280, 800}, {390, 664}, {664, 390}}) {
+            open("");
+            browser.emulate(size[0], size[1], "light");
+            browser.click(row("import") + " a.state");
+            browser.awaitText(".opened", "Show output");
+            tap(".opened button");
+            enterToken(stage.token());
+            browser.awaitText("pre", "ERROR");
+            browser.awaitTrue(isEndInSight);
+            browser.screenshot("end-of-output-" + size[0]);
+
+            browser.run("scrollTo(0, 0)");
+            tap(".concerns a.button");
+            browser.awaitTrue(isEndInSight);
+        }
+    }
+
+    /** Unlike {@link Browser#click}, this does not scroll. */
+    private void tap(String selector) {
+        browser.run("document.querySelector(arguments[0]).click()", selector);
+    }
+
+    /** Lets {@code change} alter each {@code picture} that the server sends from now on. */
+    private void changePictures(String change) {
+        browser.run("""
+                const real = fetch;
+                window.fetch = async (url, options) => {
+                  if (!url.includes('api/state')) return real(url, options);
+                  const picture = await (await real(url, options)).json();
+                """ + change + "; return new Response(JSON.stringify(picture)); };");
+    }
+
+    private void screenshots(String name, String selector) throws IOException {
+        for (int[] size : new int[][] {{1280, 800}, {390, 664}}) {
+            browser.emulate(size[0], size[1], "light");
+            browser.run("document.querySelector(arguments[0]).scrollIntoView({block: 'center'})", selector);
+            browser.screenshot(name + "-" + size[0]);
+        }
+    }
+
+    @Test
+    @Order(4)
+    void the_output_of_a_failed_run_stays_when_the_job_runs_again_and_when_the_run_leaves_the_history()
+            throws Exception {
+        request("start", "sync");
+        open("");
+        browser.click(row("sync") + " a.state");
+        signIn();
+        browser.awaitText("pre", "failure 1.");
+
+        request("start", "sync");
+
+        browser.awaitTrue("document.querySelector('.opened a') !== null");
+        assertThat(browser.text("pre")).isEqualTo("failure 1.");
+        screenshots("newer-run", ".opened");
+
+        changePictures("picture.keys[0].jobs[0].runs.length = 1");
+        browser.awaitText(".summary", "no longer in the history");
+        assertThat(browser.text("pre")).isEqualTo("failure 1.");
+
+        browser.click(".opened a");
+        browser.awaitText("pre", "failure 2.");
+    }
+
+    @Test
+    @Order(5)
+    void a_job_counts_as_failed_while_it_runs_again() throws Exception {
+        Files.createFile(signals.resolve("hold"));
+        request("start", "sync");
+        open("");
+        browser.awaitText(row("sync") + " [data-label=State]", "Running");
+
+        assertThat(browser.text(".choice [data-id=failed]")).isEqualTo("Failed 2");
+        browser.click(".choice [data-id=failed]");
+        assertThat(browser.text(".name a")).isEqualTo("import sync");
+    }
+
+    /** The run of the previous test still waits for its signal. */
+    @Test
+    @Order(6)
+    void a_manual_run_that_waits_is_shown() throws Exception {
+        request("start", "sync");
+        open("");
+
+        browser.awaitText(row("sync") + " [data-label='Next run']", "manual run waits");
+        browser.awaitText(".concerns", "A manual run is waiting");
+        screenshots("waiting-run", row("sync"));
+        assertThat(status()).contains("A manual run is waiting");
+    }
+
+    @Test
+    @Order(7)
+    void a_waiting_run_that_a_drain_drops_is_called_a_manual_one() throws Exception {
+        FutureTask<?> drain = new FutureTask<>(() -> stage.request("drain", "a"));
+        new Thread(drain).start();
+        open("");
+        String concerns = browser.awaitText(".concerns", "was missed");
+        Files.delete(signals.resolve("hold"));
+        drain.get();
+
+        assertThat(concerns).contains("sync: The last manual run was missed").doesNotContain("A new run is under way");
+        assertThat(status()).contains("The last manual run was missed").doesNotContain("is waiting");
+    }
+
+    @Test
+    @Order(8)
+    void the_dialog_of_an_undrain_says_that_scheduled_jobs_may_return() throws Exception {
+        open("");
+        browser.click(".nodes " + button("Undrain: a"));
+        String dialog = browser.awaitText("dialog[open]", "Undrain");
+        screenshots("undrain", "dialog");
+        enterToken(stage.token());
+        browser.awaitText(".nodes [data-id=a]", "Up");
+
+        assertThat(dialog).contains("scheduled jobs", "move").doesNotContain("stays there");
+    }
+
+    @Test
+    @Order(9)
+    void the_move_of_an_operator_is_named_and_the_balance_does_not_push_it_out() throws Exception {
+        open("#key=relay");
+        browser.click(".summary " + button("Move: relay"));
+        enterToken(stage.token());
+        browser.awaitText(".answer", "Done");
+        open("");
+        browser.awaitText(".moves", "relay b a");
+
+        changePictures("""
+                const at = seconds => new Date(Date.parse(picture.at) + seconds * 1000).toISOString();
+                for (const second of [0, 5, 10, 15]) {
+                  const left = {node: 'b', began: at(-9), ended: at(second), precision: 'exact', reason: 'stepped down'};
+                  picture.keys.push({key: 'balanced-' + second, state: 'idle', jobs: [], terms: [{node: 'a', began: at(second)}, left]});
+                }
+                """);
+
+        assertThat(browser.awaitText(".moves", "balanced-15"))
+                .containsPattern("relay b a [^.]* An operator moved it\\.")
+                .contains("Its node was drained.");
+        screenshots("moves", ".moves");
+    }
+
+    private String status() throws IOException {
+        ProcessBuilder command = highlander("status");
+        command.environment().put("HIGHLANDER_LOCKS", stage.server().url());
+        return new String(command.start().getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    }
+
+    private static ProcessBuilder highlander(String... words) {
+        ProcessBuilder builder = new ProcessBuilder(
+                Stream.concat(Browser.LAUNCHER.stream(), Stream.of(words)).toList());
+        builder.environment().keySet().removeIf(variable -> variable.startsWith("HIGHLANDER_"));
+        builder.environment().put("HIGHLANDER_CONFIG", "/dev/null");
+        return builder.redirectErrorStream(true);
+    }
+
+    @Test
+    @Order(LAST - 2)
+    void a_shared_key_goes_when_it_leaves_the_job_file() throws Exception {
+        open("");
+        browser.awaitText(row("billing"), "keeps its jobs on one machine");
+
+        stage.reload(JOBS.formatted(signals).replace("same-machine: billing, ", ""));
+
+        browser.awaitNone(row("billing"));
+        assertThat(browser.text(".summary")).doesNotContain("billing");
+        browser.open(stage.page("b")); // this page has never seen the key
+        browser.awaitText(".keys", "invoices");
+        browser.awaitNone(row("billing"));
+    }
+
+    @Test
+    void an_agent_on_redis_serves_a_page_that_starts_a_job_and_shows_its_output(@TempDir Path folder) throws Exception {
+        assumeTrue(RedisServer.isInstalled(), RedisServer.missing());
+        Path jobs = Files.writeString(folder.resolve("jobs.yaml"), """
+                jobs:
+                  export: {shell: 'echo the disk is full; exit 3', schedule: '@yearly', user: '%s'}
+                """.formatted(System.getProperty("user.name")));
+        Path token = Files.writeString(folder.resolve("token"), stage.token());
+        Files.setPosixFilePermissions(token, PosixFilePermissions.fromString("rw-------"));
+        URI page = URI.create("http://127.0.0.1:" + Ports.take() + "/");
+        try (RedisServer redis = RedisServer.start()) {
+            ProcessBuilder command = highlander(
+                    "agent",
+                    "--locks=" + redis.url(),
+                    "--node=solo",
+                    "--lease=" + ComponentNode.LEASE.toSeconds() + "s",
+                    "--http=" + page.getPort(),
+                    "--control",
+                    "--token-file=" + token,
+                    jobs.toString());
+            command.environment()
+                    .put("HIGHLANDER_OUTPUT_DIRECTORY", folder.resolve("output").toString());
+            Process agent =
+                    command.redirectOutput(folder.resolve("log").toFile()).start();
+            try {
+                await().atMost(Duration.ofMinutes(2))
+                        .ignoreExceptions()
+                        .untilAsserted(() ->
+                                page.resolve("api/state").toURL().openStream().close());
+                browser.open(page.resolve("#key=export"));
+                browser.awaitText(".summary", "Idle", "solo");
+                browser.click(button("Run now: export"));
+                enterToken(stage.token());
+                browser.click(".concerns a.button");
+
+                browser.awaitText("pre", "the disk is full");
+                browser.awaitText("#site", "Live", "Redis");
+            } finally {
+                agent.destroyForcibly().waitFor();
+            }
         }
     }
 
@@ -316,8 +548,16 @@ class PageOverTimeIT {
 
     @Test
     @Order(LAST)
-    void in_an_outage_nothing_is_known_or_changed_and_a_panel_recovers_after_it() {
+    void in_an_outage_output_stays_nothing_is_known_or_changed_and_a_panel_recovers_after_it() throws Exception {
+        open("#key=relay");
+        signIn();
+        browser.awaitText("pre", "term ");
+
         stage.server().stop(Shutdown.FAST);
+
+        browser.awaitText(".opened", "can't be reached");
+        assertThat(browser.text("pre")).contains("term ");
+        screenshots("outage", ".opened");
 
         browser.open(stage.page("a"));
         assertThat(browser.awaitText("#view", "Singletons, jobs and nodes are not known."))

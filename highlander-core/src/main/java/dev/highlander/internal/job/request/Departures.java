@@ -21,7 +21,7 @@ import java.util.Optional;
  *
  * @param vacant the last term of each key without a holder
  * @param deadAgents the agents that claimed a key when they died
- * @param recordedKeys the keys that agents have stored, whether they are held or not
+ * @param recordedKeys the keys that agents have stored, whether they are held or not, without the removed ones
  */
 public record Departures(
         Scope scope, Map<Key, LastTerm> vacant, Map<Key, List<String>> deadAgents, List<Key> recordedKeys) {
@@ -110,6 +110,10 @@ public record Departures(
                 scope,
                 last,
                 dead,
-                recorded.stream().map(LastTerm::key).distinct().toList());
+                recorded.stream()
+                        .filter(term -> term.end() != End.REMOVED)
+                        .map(LastTerm::key)
+                        .distinct()
+                        .toList());
     }
 }

@@ -20,6 +20,8 @@ import dev.highlander.internal.reservation.ReservationReport;
 import dev.highlander.internal.reservation.ReservationStatus;
 import dev.highlander.internal.reservation.Reserver;
 import dev.highlander.internal.reservation.UnreservedWarning;
+import dev.highlander.internal.singleton.Endings;
+import dev.highlander.internal.singleton.HeldTerm;
 import dev.highlander.internal.singleton.HintEvents;
 import dev.highlander.internal.singleton.Hints;
 import dev.highlander.internal.singleton.NodeResources;
@@ -283,7 +285,17 @@ public final class SingletonHints implements Hints, RoleOwner, LocalSingleton, P
 
     @Override
     public void leave(long nanos) {
-        decisions.execute(() -> role.handOver(() -> standAside(nanos)));
+        decisions.execute(() -> role.handOver(() -> {
+            nameEndingAsMove();
+            standAside(nanos);
+        }));
+    }
+
+    /** Lets the ledger tell an operator's request from the balance. A term that is already ending keeps its own reason. */
+    private void nameEndingAsMove() {
+        if (state() == State.STARTING || state() == State.RUNNING) {
+            view.term().ifPresent(term -> HeldTerm.nameEnding(term, Endings.MOVED));
+        }
     }
 
     private void standAside(long nanos) {
@@ -311,6 +323,9 @@ public final class SingletonHints implements Hints, RoleOwner, LocalSingleton, P
         decisions.execute(() -> role.move(to, () -> {
             if (role.movesTo(to)) { // the request may have waited for hours
                 makesWayUntil = Time.plus(locks.time().nanos(), nanos);
+            }
+            if (!to.isEmpty()) { // the balance names no target
+                nameEndingAsMove();
             }
             defer(nanos);
             events().send(new Event.StepDown(locks.time().nanos()));

@@ -28,6 +28,7 @@ class PromisedWordsTest {
                 .noneMatch(Endings::isDone);
         assertThat(List.of("completed", "skipped")).allMatch(Endings::isDone).noneMatch(Endings::isFailure);
         assertThat(Endings.of(Reason.STEPPED_DOWN)).isEqualTo("stepped down");
+        assertThat(Endings.MOVED).isEqualTo("moved on request");
         assertThat(Hold.NOT_STARTED).isEqualTo("not started");
     }
 }

@@ -16,18 +16,67 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ConfigurableApplicationContext;
 
-/** The page of a Spring application in a real browser, behind a proxy that adds a path prefix. */
+/** The page of a Spring application in a real browser, below its context path, and behind a proxy that adds a path prefix. */
 @EnabledOnOs(OS.LINUX)
 class PageBehindProxyIT {
     private static final String PREFIX = "/ops/shop";
 
+    private static final String CONTEXT = "/orders";
+
+    private static Browser browser;
+
     private final int port = Ports.take();
+
+    @BeforeAll
+    static void openBrowser() {
+        browser = new Browser();
+    }
+
+    @AfterAll
+    static void closeBrowser() {
+        if (browser != null) { // the tests are skipped without one
+            browser.close();
+        }
+    }
+
+    private ConfigurableApplicationContext start(Path locks, String... properties) {
+        return new SpringApplicationBuilder(JerseyTest.Application.class)
+                .properties("server.address=127.0.0.1", "server.port=" + port, "server.shutdown=immediate")
+                .properties("highlander.url=" + locks.toUri(), "highlander.page.show-output=true")
+                .properties("management.endpoints.web.exposure.include=highlander")
+                .properties(properties)
+                .run();
+    }
+
+    @Test
+    @SuppressWarnings("try") // the job only has to be open
+    void below_a_context_path_a_button_starts_a_run_whose_exception_is_shown(@TempDir Path locks) {
+        try (var spring = start(
+                        locks,
+                        "server.servlet.context-path=" + CONTEXT,
+                        "management.endpoint.highlander.access=unrestricted");
+                Singleton job = spring.getBean(Highlander.class).schedule("export", Schedule.cron("@yearly"), run -> {
+                    throw new IOException("the disk is full");
+                })) {
+            browser.open(URI.create("http://127.0.0.1:" + port + CONTEXT + "/actuator/highlander/page#key=export"));
+            browser.awaitText(".summary", "Idle");
+            browser.click("button[aria-label='Run now: export']");
+            browser.click("dialog[open] .primary");
+            browser.click(".runs a");
+
+            browser.awaitText("pre", "java.io.IOException: the disk is full");
+            assertThat(browser.errors()).isEmpty();
+        }
+    }
 
     @Test
     @SuppressWarnings("try") // the job only has to be open
@@ -36,12 +85,7 @@ class PageBehindProxyIT {
         HttpServer proxy = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         proxy.createContext(PREFIX, this::forward);
         proxy.start();
-        try (Browser browser = new Browser();
-                var spring = new SpringApplicationBuilder(JerseyTest.Application.class)
-                        .properties("server.address=127.0.0.1", "server.port=" + port, "server.shutdown=immediate")
-                        .properties("highlander.url=" + locks.toUri(), "highlander.page.show-output=true")
-                        .properties("management.endpoints.web.exposure.include=highlander")
-                        .run();
+        try (var spring = start(locks);
                 Singleton job = spring.getBean(Highlander.class).schedule("import", Schedule.oncePerTerm(), run -> {
                     mayFail.await();
                     throw new IOException("the disk is full");
