@@ -30,6 +30,7 @@ import java.net.URI;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
@@ -261,7 +262,9 @@ class CallingThreadTest {
                     connection.createStatement().execute(waits);
                     assertThat(isDetached(() -> connection.createStatement().execute("wrong")))
                             .isFalse();
-                    connection.createStatement().execute("select pg_sleep(0.05)");
+                    ResultSet row = connection.createStatement().executeQuery("select pg_sleep(0.05)");
+                    row.next();
+                    row.getObject(1); // the driver asks the server about its type
                     isInterrupted.complete(Thread.currentThread().isInterrupted());
                 } catch (SQLException | AssertionError e) {
                     isInterrupted.completeExceptionally(e);

@@ -7,8 +7,10 @@ import com.zaxxer.hikari.HikariDataSource;
 import dev.highlander.Highlander;
 import dev.highlander.Singleton;
 import dev.highlander.State;
+import dev.highlander.Term;
 import dev.highlander.WhenStuck;
 import dev.highlander.internal.singleton.TermFence;
+import dev.highlander.jdbc.internal.loan.HandlerScope;
 import dev.highlander.jdbc.internal.loan.KnownPool;
 import dev.highlander.jdbc.internal.loan.Lender;
 import dev.highlander.lock.Key;
@@ -24,6 +26,8 @@ import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
@@ -70,6 +74,30 @@ class FrozenPoolTest {
         assertThat(next()).asString().contains("another node");
         thawed.complete(true);
         await().atMost(TIMEOUT).until(() -> pool.getHikariPoolMXBean().getIdleConnections() == 1); // it was given back
+        singleton.close();
+    }
+
+    @Test
+    void a_handler_stops_waiting_for_it_at_its_cut_off() throws Exception {
+        pool.getConnection().close();
+        long idle = System.nanoTime();
+        await().atMost(TIMEOUT).until(() -> System.nanoTime() - idle > 600_000_000L);
+        frozen = true;
+        CompletableFuture<Future<Connection>> cutOff = new CompletableFuture<>();
+        Singleton singleton = start(() -> {
+            FutureTask<Connection> borrow = new FutureTask<>(TermDataSource.of(pool)::getConnection);
+            Term term = Term.current().orElseThrow();
+            Thread.ofPlatform().daemon().start(() -> {
+                HandlerScope handler = HandlerScope.bind(term, () -> !seen.isEmpty());
+                borrow.run();
+                handler.close();
+                cutOff.complete(borrow);
+            });
+            return new CompletableFuture<Connection>().get();
+        });
+
+        assertThat(cutOff.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS).exceptionNow())
+                .hasFieldOrPropertyWithValue("SQLState", "08003");
         singleton.close();
     }
 

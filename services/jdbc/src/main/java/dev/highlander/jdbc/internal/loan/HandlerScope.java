@@ -148,10 +148,10 @@ public final class HandlerScope extends Scope {
                 "08003");
     }
 
-    /** Only HikariCP limits its check of a connection by default. In another pool, a wait from before the loss could last for ever. */
+    /** A pool's check of a connection from before the loss can outlast the outage grace. */
     @Override
     boolean detachesBorrow(@Nullable KnownPool pool) {
-        return owner.mayCutOff() && pool != null && !(pool == KnownPool.HIKARI && term.isHeld());
+        return owner.mayCutOff() && pool != null;
     }
 
     /** DBCP connects to the server while it takes an aborted connection back, and c3p0 lets the abort wait for a commit. */

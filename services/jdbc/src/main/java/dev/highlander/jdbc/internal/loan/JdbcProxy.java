@@ -1,5 +1,6 @@
 package dev.highlander.jdbc.internal.loan;
 
+import dev.highlander.internal.thread.Interrupts;
 import dev.highlander.jdbc.internal.fence.Fence;
 import java.io.InputStream;
 import java.io.Reader;
@@ -69,6 +70,19 @@ final class JdbcProxy implements InvocationHandler {
 
     @Override
     public @Nullable Object invoke(Object self, Method method, @Nullable Object @Nullable [] arguments)
+            throws SQLException {
+        // Even a getter can need the server, as for the name of a type.
+        if (!Thread.currentThread().isInterrupted() || !owner.route.endsBySocket() || !Interrupts.holdBack()) {
+            return dispatch(self, method, arguments);
+        }
+        try {
+            return dispatch(self, method, arguments);
+        } finally {
+            Interrupts.letThrough(Thread.currentThread());
+        }
+    }
+
+    private @Nullable Object dispatch(Object self, Method method, @Nullable Object @Nullable [] arguments)
             throws SQLException {
         JdbcMethod known = JdbcMethod.of(method);
         if (rows != null && !owner.isCut()) { // the short way for each row and column

@@ -18,8 +18,8 @@
  * large objects, arrays and the metadata of a result set, setters of parameters, getters of columns, and {@code ResultSet.next()} unless
  * the fetch size says that it needs the next batch of rows.
  *
- * <p>A handler's statements always run on its own thread. With HikariCP, it gets the pool's own connections unless the fence covers them,
- * and {@code getConnection} is detached only after a lost key. With the other known data sources, it is detached on every borrow. With
+ * <p>A handler's statements always run on its own thread. With HikariCP, it gets the pool's own connections unless the fence covers them.
+ * Its {@code getConnection} is detached like a task's. With
  * DBCP, c3p0 and Tomcat's pools, the connection is also a proxy, whose own calls follow its {@code Route}. A hook or a wrapping
  * driver keeps all these calls on the handler's thread.
  *

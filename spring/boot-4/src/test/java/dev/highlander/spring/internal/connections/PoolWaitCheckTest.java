@@ -164,8 +164,9 @@ class PoolWaitCheckTest {
     }
 
     @Test
-    void the_driver_of_mariadb_needs_a_socket_timeout_if_there_is_a_poller() {
-        String url = "jdbc:mariadb://localhost:1/books";
+    void the_driver_of_mariadb_needs_a_socket_timeout_for_a_poller_unless_closing_its_socket_ends_a_query() {
+        String plain = "jdbc:mariadb://localhost:1/books";
+        String url = "jdbc:mariadb:sequential://localhost:1/books";
         HikariDataSource withProperty = quick(url);
         withProperty.addDataSourceProperty("socketTimeout", 20000);
 
@@ -175,10 +176,14 @@ class PoolWaitCheckTest {
         assertThat(warningsWithPoller(withProperty)).isEmpty();
         assertThat(warningsWithPoller(quick("jdbc:mysql://localhost:1/books"))).isEmpty();
         assertThat(warnings(quick(url))).isEmpty();
+        assertThat(warningsWithPoller(quick(plain))).isEmpty();
+        assertThat(warningsWithPoller(quick(plain), "highlander.fence-transactions=false"))
+                .hasSize(1);
     }
 
-    private static List<String> warningsWithPoller(DataSource source) {
-        return warnings(application(source).withUserConfiguration(Polling.class)).stream()
+    private static List<String> warningsWithPoller(DataSource source, String... properties) {
+        return warnings(application(source).withPropertyValues(properties).withUserConfiguration(Polling.class))
+                .stream()
                 .filter(line -> line.contains("MariaDB"))
                 .toList();
     }

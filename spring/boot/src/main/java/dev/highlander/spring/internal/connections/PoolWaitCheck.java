@@ -4,6 +4,7 @@ import dev.highlander.WhenStuck;
 import dev.highlander.internal.singleton.Debugger;
 import dev.highlander.jdbc.datasource.TermDataSource;
 import dev.highlander.jdbc.internal.connection.PoolSettings;
+import dev.highlander.jdbc.internal.loan.Detaching;
 import dev.highlander.lock.Guarantee;
 import dev.highlander.lock.Lease;
 import dev.highlander.spring.ApplicationDatabase;
@@ -67,7 +68,7 @@ public record PoolWaitCheck(Lease lease, boolean halts) {
                                 .filter(pool -> mayBlockTooLong(pool, hasHandlers, outageGraces))
                                 .ifPresent(pool -> hiddenPools.putIfAbsent(pool, name));
                     }
-                    if (hasHandlers && isMariaDbWithoutTimeout(source)) {
+                    if (hasHandlers && isMariaDbWithoutTimeout(source, tied && isFencedPool(source, beans))) {
                         onMariaDb.add(name);
                     }
                 }
@@ -80,7 +81,7 @@ public record PoolWaitCheck(Lease lease, boolean halts) {
                     "The data sources " + onMariaDb
                             + " use MariaDB's driver without a socketTimeout, so nothing ends the query"
                             + " of a listener or poller if the server falls silent. " + consequence()
-                            + " Give handlers a pool with socketTimeout=20000, which limits each statement to 20 s, or use MySQL's driver.");
+                            + " Give handlers a pool with socketTimeout=20000, which limits each statement to 20 s.");
         }
     }
 
@@ -92,9 +93,20 @@ public record PoolWaitCheck(Lease lease, boolean halts) {
                 .orElse(hasHandlers || !outageGraces.isEmpty());
     }
 
-    private static boolean isMariaDbWithoutTimeout(DataSource source) {
+    private static boolean isFencedPool(DataSource source, ConfigurableListableBeanFactory beans) {
+        try {
+            return beans.getBean(TermConnections.BEAN, TermConnections.class).fences()
+                    && source.isWrapperFor(Detaching.class);
+        } catch (SQLException | RuntimeException _) {
+            return false;
+        }
+    }
+
+    /** On a fenced pool, a cut closes the driver's socket. That ends a query unless the driver has other hosts to try. */
+    private static boolean isMariaDbWithoutTimeout(DataSource source, boolean isFencedPool) {
         String url = DataSourceUrl.of(source).map(ApplicationDatabase::url).orElse("");
-        if (!JdbcUrls.kind(url).equals("mariadb") && !url.contains("permitMysqlScheme")) {
+        if ((!JdbcUrls.kind(url).equals("mariadb") && !url.contains("permitMysqlScheme"))
+                || (isFencedPool && url.matches("(?s)jdbc:\\w+://[^,/]*/.*"))) {
             return false;
         }
         try {

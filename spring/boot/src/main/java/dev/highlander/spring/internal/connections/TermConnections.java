@@ -85,6 +85,10 @@ public final class TermConnections extends AbstractBeanFactoryAwareAdvisingPostP
         setOrder(HIGHEST_PRECEDENCE);
     }
 
+    boolean fences() {
+        return fenceMode != Mode.OFF;
+    }
+
     @Override
     public void setBeanFactory(BeanFactory factory) {
         super.setBeanFactory(factory);

@@ -155,7 +155,7 @@ public final class OtherApplicationCheck implements AutoCloseable {
                                 + " for a bean of another class. This application has no namespace, so its own work would never run.",
                         "Give this application a highlander.namespace of its own. Stop all its old instances first, because they would"
                                 + " run beside the new ones. If both are meant to share the key, as after a rename, set"
-                                + " highlander.namespace=default.");
+                                + " highlander.namespace=default. Both then report SHARED_KEY while they run under different names.");
             }
         }
     }
