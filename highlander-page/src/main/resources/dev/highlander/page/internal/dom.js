@@ -49,7 +49,7 @@ function h(selector, ...children) {
 // An element with "data-id" is reused only for the same id.
 function show(parent, ...children) {
   const place = placeOfFocus();
-  morphChildren(parent, h('div', children));
+  keepOutputInSight(() => morphChildren(parent, h('div', children)));
   if (place[0] !== document.activeElement) focusNear(place); // an element loses the focus when it moves, or is replaced
 }
 

@@ -45,6 +45,17 @@ function revealOutput(takesFocus) {
   return state.pictureOf === state.route.key && !state.output?.isLoading;
 }
 
+// Each new run adds a row above the open one, which would push the end of its output and the remarks below it off the screen.
+// The browser's scroll anchoring does not help, because it holds only the topmost visible element in place.
+function keepOutputInSight(redraw) {
+  const bottomOf = element => element.getBoundingClientRect().bottom;
+  const text = document.querySelector('.runs pre');
+  const panel = text && bottomOf(text) > 0 && bottomOf(text) <= innerHeight + 1 && text.closest('.opened');
+  const limit = panel && Math.max(bottomOf(panel), innerHeight);
+  redraw();
+  if (panel && bottomOf(panel) > limit) scrollBy(0, Math.ceil(bottomOf(panel) - limit));
+}
+
 addEventListener('hashchange', follow);
 
 // A link to the open run changes no address, so the browser would ignore it.

@@ -204,11 +204,17 @@ class PageOverTimeIT {
         browser.click(row("sync") + " a.state");
         signIn();
         browser.awaitText("pre", "failure 1.");
+        browser.emulate(390, 664, "light");
+        browser.run("document.querySelector('.opened').scrollIntoView({block: 'end'})");
 
         request("start", "sync");
 
         browser.awaitTrue("document.querySelector('.opened a') !== null");
         assertThat(browser.text("pre")).isEqualTo("failure 1.");
+        assertThat(browser.run(
+                        "return document.querySelector('.opened').getBoundingClientRect().bottom <= innerHeight + 1"))
+                .as("the output and the link to the newer run are in sight")
+                .isEqualTo("true");
         screenshots("newer-run", ".opened");
 
         changePictures("picture.keys[0].jobs[0].runs.length = 1");
