@@ -140,6 +140,16 @@ groups:
         annotations:
           summary: "A tick of the job {{ $labels.name }} of {{ $labels.job }} is overdue."
           description: "An earlier run has not ended, or no node runs the job. The log of each node says which. Give a job that can hang a time limit."
+
+      - alert: HighlanderListedJobsFailing
+        expr: min by (namespace, job, key, name) (highlander_job_listed_failing) > 0
+          unless on (namespace, job, key) highlander_paused == 1
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Jobs in the list of {{ $labels.key }} of {{ $labels.job }} are failing."
+          description: "'highlander status {{ $labels.key }}' names them. Correct their rows, run them again with 'highlander start {{ $labels.key }} --job NAME', or acknowledge their failures."
       # Ends count across all nodes, because another node may take over after each. The alert names each node that had one.
       - alert: HighlanderCrashLoop
         expr: sum without (to, reason) (highlander:transitions:increase15m{reason=~"crash_loop|failed|start_failed|completed"})

@@ -71,7 +71,8 @@ module dev.highlander.core {
             dev.highlander.spring;
     exports dev.highlander.internal.job.record to
             dev.highlander.micrometer,
-            dev.highlander.page;
+            dev.highlander.page,
+            dev.highlander.spring;
     exports dev.highlander.internal.job.schedule to
             dev.highlander.spring;
     exports dev.highlander.internal.lifeline to

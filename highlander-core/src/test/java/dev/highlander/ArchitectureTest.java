@@ -87,7 +87,7 @@ class ArchitectureTest {
             + "|internal\\.\\w+\\.((Location|Move|Placement|Request|Standstill)Machine|StandstillRecords|PauseCopy|RollCall|WindDown|LastHolder|NodeNames|Balance|Mobility|FailingKeys|Failures)"
             + "|internal\\.shared\\.Gossip" + "|internal\\.supervisor\\.(OutageStop|RestartWindow)"
             + "|internal\\.reservation\\.(Reservation(Machine|Wait|Action|Status)?|TallyMachine|WaitTally|ReclaimMachine)"
-            + "|internal\\.job\\.\\w+\\.(Job(Machine|Term|Record|Action|Queue)|Outlast|ResumePoint|InstanceDelay|Backlog|Turn|ManualRunAnswer|Ticks|Entries|FailedRuns|Notices?|Suspicions?|RunId|Stall|Acknowledgement|BackgroundWork)"
+            + "|internal\\.job\\.\\w+\\.(Job(Machine|Term|Record|Action|Queue)|Outlast|ResumePoint|InstanceDelay|Backlog|Turn|ManualRunAnswer|Ticks|Entries|FailedRuns|Notices?|Suspicions?|RunId|Stall|Acknowledgement|BackgroundWork|Places|Roster|ListResumePoint|ListMark|ListedRecords)"
             + "|supervisor\\.(SupervisorMachine|ChildStates?|Refusals)"
             + ")(\\$.*)?";
 

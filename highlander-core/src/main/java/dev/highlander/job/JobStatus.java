@@ -27,7 +27,8 @@ import java.util.Optional;
  * @param overdue whether a tick should have begun and has not, because a run hangs, no node runs the job, or a clock was wrong;
  *     also true while a run goes on after its time limit
  * @param stored whether the lock service stores this job's record. Otherwise only running nodes know it
- * @param problem why this node can't read or write the record, or that it is ahead of the clock, and what to do
+ * @param problem why this node can't read or write the record, that it is ahead of the clock, or that the job's list
+ *     has refused rows; and what to do
  * @param history the latest runs, and ticks that did not run; the newest first, and at most twenty entries. The last run that
  *     failed, timed out or was stopped by an operator stays among them, and so does the last lost run or missed tick after it
  * @param counts the ticks that this process has accounted for, by their outcomes

@@ -9,7 +9,7 @@
  *
  * <p>A {@link JobSpec} has a {@link Schedule}, a {@link JobTask} and their settings. Give it to
  * {@link dev.highlander.Highlander#schedule(JobSpec)}. The task gets a {@link Run} for each try. {@link JobStatus} and {@link RunRecord}
- * tell what has happened.
+ * tell what has happened. A {@link JobList} gives a key one job for each row of a table.
  */
 @NullMarked
 package dev.highlander.job;

@@ -62,6 +62,8 @@ import javax.annotation.concurrent.GuardedBy;
  *   <li>{@code highlander.job.overdue}, {@code highlander.job.running}, {@code highlander.job.problem}: 1 or 0, as in
  *       {@link dev.highlander.job.JobStatus}
  *   <li>{@code highlander.job.ticks}, tagged {@code outcome}: the ticks and retries that this node has accounted for
+ *   <li>{@code highlander.job.listed}, {@code highlander.job.listed.waiting}, {@code highlander.job.listed.failing}: the counts of the
+ *       jobs that it {@linkplain dev.highlander.job.JobSpec#listing lists}, if any. Those jobs have no meters of their own
  * </ul>
  *
  * For the lock service:

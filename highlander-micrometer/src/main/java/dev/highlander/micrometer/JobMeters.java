@@ -2,6 +2,7 @@ package dev.highlander.micrometer;
 
 import dev.highlander.Singleton;
 import dev.highlander.internal.health.NodeHealth;
+import dev.highlander.internal.job.record.ListMark;
 import dev.highlander.job.JobStatus;
 import dev.highlander.job.RunRecord.Outcome;
 import dev.highlander.time.Time;
@@ -14,6 +15,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
+import java.util.function.ToIntFunction;
 
 /** The meters of one job of an open singleton. Its tag is {@code name}, because Prometheus uses {@code job} for the application. */
 final class JobMeters {
@@ -52,7 +54,7 @@ final class JobMeters {
                 job -> job.running().isPresent());
         flag(
                 "problem",
-                "Whether this node can't use the job's record",
+                "Whether this node can't use the job's record, or the job's list has refused rows",
                 job -> job.problem().isPresent());
         for (Outcome outcome : EnumSet.complementOf(EnumSet.of(Outcome.RUNNING))) {
             ToDoubleFunction<JobStatus> count = job -> job.counts().getOrDefault(outcome, 0L);
@@ -61,6 +63,36 @@ final class JobMeters {
                     .tags(meters.tags().and("outcome", Transitions.word(outcome)));
             meters.passing().add(ticks.register(meters.registry()));
         }
+        if (list().isPresent()) {
+            addMetersOfList();
+        }
+    }
+
+    /** These three stand for all listed jobs, which have no meters of their own. */
+    private void addMetersOfList() {
+        count(
+                "listed",
+                "The number of jobs that this job lists",
+                mark -> mark.counts().listed());
+        count(
+                "listed.waiting",
+                "The number of listed jobs that wait for their turn",
+                mark -> mark.counts().waiting());
+        count(
+                "listed.failing",
+                "The number of listed jobs that are failing, and of refused rows",
+                ListMark::failingRows);
+    }
+
+    private Optional<ListMark> list() {
+        return owner.get().flatMap(singleton -> NodeHealth.listOf(singleton, name));
+    }
+
+    private void count(String suffix, String description, ToIntFunction<ListMark> value) {
+        meters.count(
+                "highlander.job." + suffix,
+                description,
+                () -> list().map(value::applyAsInt).orElse(0));
     }
 
     private static double sinceEpoch(Optional<Instant> instant) {

@@ -34,6 +34,11 @@ record Meters(MeterRegistry registry, Tags tags, Set<Meter> passing) {
         passing.add(gauge.description(description).tags(tags).register(registry));
     }
 
+    void count(String name, String description, Supplier<Number> value) {
+        passing.add(
+                Gauge.builder(name, value).description(description).tags(tags).register(registry));
+    }
+
     void millis(String name, String description, Supplier<Number> value) {
         var gauge = TimeGauge.builder(name, value, TimeUnit.MILLISECONDS);
         passing.add(gauge.description(description).tags(tags).register(registry));

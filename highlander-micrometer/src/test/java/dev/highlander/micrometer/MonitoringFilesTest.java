@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.highlander.Highlander;
 import dev.highlander.guide.MonitoredNode;
-import dev.highlander.job.Schedule;
+import dev.highlander.job.JobSpec;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
@@ -234,7 +234,7 @@ class MonitoringFilesTest {
             locks.condition(new Condition(Condition.Phase.READY, Optional.of(new Condition.Problem("ANY", "", ""))));
             Highlander highlander = MonitoredNode.highlander(locks, registry).withoutShutdownHook();
             try (var singleton = highlander.start(ChildSpec.task("relay", () -> new CountDownLatch(1).await()));
-                    var job = highlander.schedule("report", Schedule.cron("@daily"), run -> {})) {
+                    var job = highlander.schedule(JobSpec.listing("report", Duration.ofDays(1), jobs -> {}))) {
                 assertThat(job.awaitRunning(Duration.ofMinutes(2))).isTrue();
                 assertThat(singleton.awaitRunning(Duration.ofMinutes(2))).isTrue();
                 locks.lose(Key.of("relay"), Loss.CONFLICT);

@@ -75,7 +75,7 @@ final class PageRoutes implements StatusServer.Routes {
             return completedFuture(Reply.error(405, "This route takes only " + (changes ? "POST." : "GET.")));
         }
         if (route.equals("state")) {
-            return page.state(request.parameter("name"));
+            return page.state(request.parameter("name"), request.parameter("job"));
         }
         Supplier<Reply> work = changes
                 ? () -> send(request)

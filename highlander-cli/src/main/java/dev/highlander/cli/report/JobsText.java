@@ -4,6 +4,7 @@ import static dev.highlander.cli.report.StatusText.UNKNOWN;
 import static dev.highlander.cli.report.StatusText.time;
 
 import dev.highlander.cli.input.PrintableText;
+import dev.highlander.cli.report.StatusSource.ListRow;
 import dev.highlander.internal.job.record.FailedRuns;
 import dev.highlander.internal.request.Sentences;
 import dev.highlander.job.JobStatus;
@@ -77,6 +78,16 @@ public final class JobsText {
         String remark = "\nThese jobs have no stored record, so a restart of all nodes can lose a run: "
                 + PrintableText.escaped(Sentences.list(unstored)) + ".";
         return StatusText.aligned(JOBS, lines.stream()) + (unstored.isEmpty() ? "" : remark);
+    }
+
+    /** A line for each key that has listed jobs. */
+    static String lists(List<ListRow> lists) {
+        return lists.stream()
+                .map(list -> PrintableText.escaped(list.key() + " lists " + list.listed()
+                        + (list.listed() == 1 ? " job: " : " jobs: ") + list.running() + " running, "
+                        + list.waiting() + " waiting, " + list.failing() + " failing. To see one, use "
+                        + Sentences.command("history " + Sentences.word(list.key()) + " --job NAME") + "."))
+                .collect(Collectors.joining("\n"));
     }
 
     /** Returns a line for each thing that the records say besides their runs. Jobs with the same remark share a line. */

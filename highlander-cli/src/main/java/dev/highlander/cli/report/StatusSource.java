@@ -4,6 +4,7 @@ import dev.highlander.Standstill;
 import dev.highlander.cli.input.FailedException;
 import dev.highlander.internal.verdict.Concern;
 import dev.highlander.internal.verdict.JobFiles;
+import dev.highlander.internal.verdict.ListVerdict;
 import dev.highlander.internal.verdict.Verdict;
 import dev.highlander.job.JobStatus;
 import dev.highlander.lock.Holder;
@@ -25,6 +26,7 @@ public interface StatusSource {
      *
      * @param gaps sentences that say why it may be incomplete
      * @param jobs the last and next runs of scheduled jobs
+     * @param lists sums up the listed jobs, of which {@code jobs} has only the first failing ones
      * @param files the job files of the running agents
      */
     record StatusView(
@@ -32,10 +34,24 @@ public interface StatusSource {
             List<Standstill> standstills,
             List<String> gaps,
             List<JobStatus> jobs,
+            List<ListRow> lists,
             JobFiles files,
             Verdict.Overall verdict,
             String headline,
             List<Concern> concerns) {}
+
+    /** The {@link ListVerdict.Counts} of a key, in the form of the JSON output. */
+    record ListRow(String key, int listed, int running, int waiting, int failing, int refused) {
+        static ListRow of(Key key, ListVerdict.Counts counts) {
+            return new ListRow(
+                    key.toString(),
+                    counts.listed(),
+                    counts.running(),
+                    counts.waiting(),
+                    counts.failing(),
+                    counts.refused());
+        }
+    }
 
     /**
      * A key with its holder and its standbys, in the form of the JSON output.

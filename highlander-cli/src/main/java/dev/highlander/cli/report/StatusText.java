@@ -39,7 +39,7 @@ public final class StatusText {
                                 .map(StatusText::line))
                 .collect(Collectors.joining("\n"));
         String jobs = view.jobs().isEmpty() ? "" : JobsText.summary(view.jobs());
-        return Stream.of(table(view.rows()), jobs, lines)
+        return Stream.of(table(view.rows()), jobs, JobsText.lists(view.lists()), lines)
                 .filter(part -> !part.isEmpty())
                 .collect(Collectors.joining(jobs.isEmpty() ? "\n" : "\n\n"));
     }
@@ -103,6 +103,7 @@ public final class StatusText {
     public static String json(Namespace namespace, StatusView view) {
         Map<String, Object> fields = fields(namespace, view);
         fields.put("jobs", JobsText.json(view.jobs(), 1));
+        fields.put("lists", view.lists());
         fields.put("files", view.files());
         return Json.pretty(fields);
     }

@@ -62,8 +62,11 @@ public final class StatusViews implements StatusSource {
                                 reading.gaps().stream().map(Gap::why),
                                 Sentences.silence(reading.nodes().silent()).stream())
                         .toList(),
-                verdict.shown(reading.jobs()).stream()
+                verdict.shown(verdict.withoutSummedUp(reading.jobs())).stream()
                         .filter(job -> isWanted.test(job.key()) && !History.isRemoved(job))
+                        .toList(),
+                verdict.keys().stream()
+                        .flatMap(key -> key.list().map(list -> ListRow.of(key.key(), list.counts())).stream())
                         .toList(),
                 new JobFiles(reading.files().agents(), files),
                 verdict.overall(),

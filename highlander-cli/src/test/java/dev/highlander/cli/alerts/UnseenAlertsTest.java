@@ -17,7 +17,9 @@ import dev.highlander.embedded.AlertTimeline;
 import dev.highlander.embedded.Ports;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.embedded.Scrape;
+import dev.highlander.internal.job.record.ListedRecords;
 import dev.highlander.internal.request.Trouble;
+import dev.highlander.job.JobSpec;
 import dev.highlander.job.Schedule;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.LockSettings;
@@ -39,6 +41,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.jgroups.protocols.TCPPING;
@@ -381,6 +384,33 @@ class UnseenAlertsTest {
         timeline.then(ofMinutes(20), over).fires("HighlanderCrashLoop", "HighlanderKeyGone");
         timeline.then(ofHours(24), over).fires("HighlanderKeyGone");
         timeline.then(ofMinutes(10), over);
+        timeline.verify(directory);
+    }
+
+    @Test
+    void a_wrong_row_of_a_list_is_reported() throws Exception {
+        List<String> crons = new CopyOnWriteArrayList<>(List.of("wrong"));
+        ManualTime time = ManualTime.running();
+        opened.push(time);
+        FakeLocks locks = FakeLocks.withoutLease(time).automatic();
+        ScrapedNode a = discardLater(new JavaNode(
+                Highlander.with(locks),
+                false,
+                (highlander, child) -> highlander.schedule(JobSpec.listing(
+                        KEY, ofMinutes(10), jobs -> crons.forEach(cron -> jobs.add("acme", cron, "UTC", run -> {}))))));
+        time.runUntil(() -> locks.jobRecords().readAll().values().stream().anyMatch(text -> text.contains(" failed ")));
+        time.advance(ofMinutes(1));
+
+        Scrape failing = a.await(scrape -> scrape.sum("highlander_job_listed_failing") == 1);
+        timeline.then(ofMinutes(10), failing);
+        timeline.then(ofMinutes(10), failing).fires("HighlanderListedJobsFailing");
+
+        crons.clear();
+        time.advance(ofMinutes(11));
+        time.runUntil(() -> locks.jobRecords().readAll().values().stream().anyMatch(ListedRecords::hasLeftItsList));
+        time.advance(ofMinutes(1));
+        timeline.then(ofMinutes(5), a.await(scrape -> scrape.sum("highlander_job_listed_failing") == 0));
+
         timeline.verify(directory);
     }
 

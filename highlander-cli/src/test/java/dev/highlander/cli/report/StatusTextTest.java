@@ -55,7 +55,7 @@ class StatusTextTest {
                         Level.WARNING, "STATUS_INCOMPLETE", "This status is incomplete.", gap, List.of(), true))
                 .toList();
         return new StatusSource.StatusView(
-                rows, standstills, gaps, List.of(), JobFiles.NONE, Verdict.Overall.UNKNOWN, "", concerns);
+                rows, standstills, gaps, List.of(), List.of(), JobFiles.NONE, Verdict.Overall.UNKNOWN, "", concerns);
     }
 
     @Test
@@ -92,12 +92,16 @@ class StatusTextTest {
                 List.of(),
                 List.of(),
                 List.of(job),
+                List.of(new StatusSource.ListRow("a\u202eb", 300, 4, 200, 2, 0)),
                 JobFiles.NONE,
                 Verdict.Overall.UNKNOWN,
                 "",
                 concerns));
 
-        assertThat(text).isASCII().endsWith("note: c \nproblem: a\\u2067b ");
+        assertThat(text)
+                .isASCII()
+                .contains("300 jobs: 4 running, 200 waiting, 2 failing")
+                .endsWith("note: c \nproblem: a\\u2067b ");
     }
 
     @Test

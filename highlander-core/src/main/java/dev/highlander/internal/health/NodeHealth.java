@@ -3,6 +3,7 @@ package dev.highlander.internal.health;
 import dev.highlander.Singleton;
 import dev.highlander.Standstill;
 import dev.highlander.State;
+import dev.highlander.internal.job.record.ListMark;
 import dev.highlander.internal.job.record.Stall;
 import dev.highlander.internal.node.OpenSingleton;
 import dev.highlander.internal.request.Trouble;
@@ -117,6 +118,10 @@ public class NodeHealth implements AutoCloseable {
                     .ifPresent(any -> all.addAll(reservations(List.of(singleton))));
             for (JobStatus job : singleton.jobs()) {
                 job.problem().ifPresent(all::add);
+                listOf(singleton, job.name())
+                        .map(mark -> mark.counts().failing())
+                        .filter(failing -> failing > 0)
+                        .ifPresent(failing -> all.add(job.label() + " lists failing jobs: " + failing));
                 stallOf(singleton, job, locks.time().instant())
                         .map(stall -> ": " + stall.sentence)
                         .or(() -> Optional.of(" is overdue").filter(any -> job.overdue()))
@@ -124,6 +129,11 @@ public class NodeHealth implements AutoCloseable {
             }
         }
         return all.stream().distinct().toList();
+    }
+
+    /** The summary of the jobs that {@code job} lists. Empty unless it is a reader. */
+    public static Optional<ListMark> listOf(Singleton singleton, String job) {
+        return singleton instanceof OpenSingleton open ? open.listOf(job) : Optional.empty();
     }
 
     /** Judges a job of {@code singleton}. It never stalls while its key is paused. */

@@ -3,6 +3,8 @@ package dev.highlander.internal.job;
 import dev.highlander.Term;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.schedule.JobQueue;
+import dev.highlander.internal.shared.BatchedWrites;
+import dev.highlander.internal.shared.BatchedWrites.Change;
 import dev.highlander.internal.shared.KeyShelf;
 import dev.highlander.internal.shared.LoggedCauses;
 import dev.highlander.internal.shared.MessageCodec;
@@ -16,6 +18,7 @@ import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.time.Agenda;
 import dev.highlander.time.Time;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
@@ -83,6 +86,14 @@ public final class JobStorage {
     private volatile long absentUntil;
     private volatile @Nullable String failure;
     private volatile Map<String, String> keyRecords = Map.of();
+
+    /** A write that may share a statement with others. If that statement does not write them all, each is tried {@code alone}. */
+    private record Batchable(Change change, Runnable written, Runnable alone) implements Runnable {
+        @Override
+        public void run() {
+            alone.run();
+        }
+    }
 
     JobStorage(Locks locks, Agenda agenda, GoneJobs gone) {
         this.gone = gone;
@@ -222,7 +233,25 @@ public final class JobStorage {
             Runnable failed,
             BooleanSupplier givesUp,
             Consumer<T> then) {
-        attempt(isUrgent, work, then, () -> {
+        submit(isUrgent, firstTry(work, failed, givesUp, then));
+    }
+
+    /** Like {@link #insist}, for urgent {@code work} that only makes {@code change}, and returns {@code ifWritten} if that succeeds. */
+    <T> void insistInBatch(
+            Change change,
+            T ifWritten,
+            Function<JobRecords, T> work,
+            Runnable failed,
+            BooleanSupplier givesUp,
+            Consumer<T> then) {
+        submit(
+                true,
+                new Batchable(change, task(any -> ifWritten, then, failed), firstTry(work, failed, givesUp, then)));
+    }
+
+    private <T> Runnable firstTry(
+            Function<JobRecords, T> work, Runnable failed, BooleanSupplier givesUp, Consumer<T> then) {
+        return task(work, then, () -> {
             failing++;
             repeatLater(work, failed, givesUp, then);
         });
@@ -308,7 +337,31 @@ public final class JobStorage {
 
     private void work() {
         for (Runnable task = next(); task != null; task = next()) {
-            task.run();
+            if (task instanceof Batchable first) {
+                List<Batchable> batch = batchFrom(first);
+                boolean isWritten = batch.size() > 1 && writeTogether(batch);
+                batch.forEach(each -> (isWritten ? each.written : each.alone).run());
+            } else {
+                task.run();
+            }
+        }
+    }
+
+    private synchronized List<Batchable> batchFrom(Batchable first) {
+        List<Batchable> batch = new ArrayList<>(List.of(first));
+        while (batch.size() < JobQueue.WIDTH && urgent.peek() instanceof Batchable next) {
+            batch.add(next);
+            urgent.remove();
+        }
+        return batch;
+    }
+
+    private boolean writeTogether(List<Batchable> batch) {
+        try {
+            return locks.jobRecords() instanceof BatchedWrites store
+                    && store.replaceAll(batch.stream().map(Batchable::change).toList());
+        } catch (RuntimeException | Error e) { // the cause may be one record alone, and its own try reports that
+            return false;
         }
     }
 

@@ -5,6 +5,8 @@ import dev.highlander.TermStart;
 import dev.highlander.internal.supervisor.WorkKind;
 import dev.highlander.job.JobSpec;
 import dev.highlander.lock.Key;
+import dev.highlander.lock.Locks;
+import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.supervisor.Child;
 import dev.highlander.supervisor.Shutdown;
 import dev.highlander.time.Time;
@@ -27,7 +29,32 @@ public record JobsStart(List<JobSpec> specs, List<OpenJob> open, Shutdown defaul
                         "Two jobs of one key are called " + each.name() + ". Give each a name of its own.");
             }
         }
+        List<String> readers = readersAmong(specs);
+        if (readers.size() > 1) { // each would remove the jobs of the other
+            throw new IllegalArgumentException("Only one job of a key can list others, but "
+                    + String.join(" and ", readers) + " do. Give each a key of its own.");
+        }
         return new JobsStart(List.copyOf(specs), List.of(), WorkKind.JOB.grace);
+    }
+
+    private static List<String> readersAmong(List<JobSpec> specs) {
+        return specs.stream()
+                .filter(spec -> spec.task() instanceof ListReading.Marker)
+                .map(JobSpec::name)
+                .toList();
+    }
+
+    /** Throws {@link IllegalStateException} if a job lists others, and the lock service stores no records. Only such a job waits here. */
+    public void refuseListWithoutStore(Locks locks) {
+        for (String reader : readersAmong(specs)) {
+            try {
+                locks.jobRecords().absence().ifPresent(why -> {
+                    throw new IllegalStateException(JobLog.listNeedsStore(reader) + " " + why);
+                });
+            } catch (LocksUnavailableException e) {
+                // A node must be able to start in an outage. If the store turns out to be absent, each reading fails.
+            }
+        }
     }
 
     @Override

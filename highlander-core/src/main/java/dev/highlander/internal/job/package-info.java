@@ -21,6 +21,9 @@
  *       does not outlast an outage that begins during its grace.
  * </ol>
  *
+ * <p>If a job is a <em>reader</em>, its runs fill a {@code ListReading}. {@code ListedJobs} then makes an {@code OpenJob} and a
+ * {@code JobRunner} for each row, which exist only during that term. {@code ListSummary} counts them for the reader's record.
+ *
  * <p>A run uses seven threads, so that no slow step can delay a heartbeat or a stop:
  *
  * <table>

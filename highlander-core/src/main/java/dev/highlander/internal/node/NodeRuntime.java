@@ -97,6 +97,7 @@ public final class NodeRuntime {
             boolean obeysOnlyStored,
             Optional<AgentJobRecipe> ofAgent,
             Optional<Duration> outlast) {
+        recipe.refuseListWithoutStore(locks);
         hints.copyPauses();
         Optional<SameMachineGroup> machine = ofAgent.flatMap(AgentJobRecipe::machine);
         OpenJob.Settings settings = new OpenJob.Settings(

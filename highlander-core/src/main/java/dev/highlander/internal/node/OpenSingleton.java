@@ -6,7 +6,9 @@ import dev.highlander.Standstill;
 import dev.highlander.State;
 import dev.highlander.Term;
 import dev.highlander.internal.job.OpenJob;
+import dev.highlander.internal.job.OpenList;
 import dev.highlander.internal.job.record.LastOutput;
+import dev.highlander.internal.job.record.ListMark;
 import dev.highlander.internal.reservation.ReservationStatus;
 import dev.highlander.internal.singleton.HeldTerm;
 import dev.highlander.internal.singleton.NodeResources;
@@ -131,6 +133,18 @@ public final class OpenSingleton implements Singleton {
                 .findFirst();
     }
 
+    /** The summary of the jobs that {@code job} lists. Empty unless it is a reader. */
+    public Optional<ListMark> listOf(String job) {
+        return openJob(job).flatMap(OpenJob::list).map(OpenList::mark);
+    }
+
+    /** Whether any job has a run on this node, including the listed ones. */
+    public boolean hasOpenRun() {
+        return view.jobs().stream()
+                .flatMap(OpenJob::withListed)
+                .anyMatch(job -> job.runsSince().isPresent());
+    }
+
     /** See {@link OpenJob#keyRecords}, which all jobs of a node share. */
     public Map<String, String> keyRecords() {
         return view.jobs().stream().findFirst().map(OpenJob::keyRecords).orElse(Map.of());
@@ -146,7 +160,12 @@ public final class OpenSingleton implements Singleton {
                             last.at(),
                             last.cause().orElseThrow()));
         }
-        return openJob(job).flatMap(OpenJob::lastTrace);
+        return openJob(job)
+                .or(() -> view.jobs().stream()
+                        .flatMap(OpenJob::withListed)
+                        .filter(each -> each.spec().name().equals(job))
+                        .findFirst())
+                .flatMap(OpenJob::lastTrace);
     }
 
     @Override

@@ -56,7 +56,7 @@ final class JobRules {
     KeyVerdict.Job verdict(List<Concern> shared, ReservationRules reservation) {
         List<Concern> concerns = new ArrayList<>();
         if (!reading.lacks(Gap.Part.JOBS)) { // or each job would repeat that gap
-            job.problem()
+            recordProblem()
                     .ifPresent(why ->
                             concerns.add(WARNING.of(Code.JOB_RECORD, "The record of a job has a problem.", why)));
         }
@@ -94,6 +94,13 @@ final class JobRules {
         Concern.dropNote(concerns, Code.NO_NODE, Code.JOB_WITHOUT_NODE);
         KeyState own = job.running().isPresent() ? KeyState.RUNNING : hasFailed ? KeyState.FAILED : KeyState.IDLE;
         return new KeyVerdict.Job(job, ofKey == KeyState.RUNNING || ofKey == KeyState.IDLE ? own : ofKey, concerns);
+    }
+
+    /** Refused rows are the problem of a reader too, but have a concern of their own. */
+    private Optional<String> recordProblem() {
+        Optional<String> refusal =
+                reading.lists().markOf(job.key()).flatMap(mark -> mark.refusal().sentence());
+        return job.problem().filter(why -> !refusal.equals(Optional.of(why)));
     }
 
     private String command(String verb) {
@@ -170,7 +177,7 @@ final class JobRules {
                                 : "Check that a node has this job, and that no other job of its key hangs. If it was removed, use "
                                         + command("forget") + ".");
         // No tick begins until it is recorded, and a run whose end can't be recorded seems to hang.
-        String remedy = job.problem().filter(why -> job.stored()).orElse(usual);
+        String remedy = recordProblem().filter(why -> job.stored()).orElse(usual);
         if (stall.equals(Optional.of(Stall.HANGS))) {
             return Optional.of(PROBLEM.of(Code.RUN_HANGS, "A run" + of + " hangs.", remedy));
         } else if (job.overdue()) {

@@ -23,6 +23,7 @@ import java.util.Optional;
  * @param entries the key's entries in the lock service, that of a running holder first
  * @param standbys empty if they are unknown
  * @param pause the key's own, or else that of its shared key
+ * @param jobs has only the {@linkplain ListVerdict#shown shown} ones of the listed jobs
  * @param terms the recorded terms, the latest first
  * @param changingSince since when the readings have shown a takeover, or a stop for a pause
  * @param takeover present while the key waits for the successor of a lost node
@@ -38,6 +39,7 @@ public record KeyVerdict(
         Optional<List<String>> standbys,
         Optional<Standstill> pause,
         List<Job> jobs,
+        Optional<ListVerdict> list,
         List<Recorded> terms,
         List<Concern> concerns,
         Optional<Instant> changingSince,

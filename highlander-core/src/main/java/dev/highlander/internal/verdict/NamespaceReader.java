@@ -129,6 +129,7 @@ public final class NamespaceReader {
                 access.keys()::isListedAs,
                 status.status().standstills(),
                 history.jobs(),
+                jobs.lists(),
                 jobs.pendingRetries(at),
                 RunRequestMessage.Waiting.idsIn(heard),
                 jobs.endedByPause(),

@@ -3,6 +3,7 @@ package dev.highlander.internal.verdict;
 import dev.highlander.Standstill;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.request.Departures;
+import dev.highlander.internal.job.request.KnownLists;
 import dev.highlander.internal.request.ClaimsMessage;
 import dev.highlander.internal.request.LivingNodes;
 import dev.highlander.internal.request.MoveMessage.Share;
@@ -49,6 +50,7 @@ public record Reading(
         BiPredicate<Key, Key> isListedAs,
         List<Standstill> standstills,
         List<JobStatus> jobs,
+        KnownLists lists,
         Set<String> pendingRetries,
         Set<String> waitingManualRuns,
         Set<String> endedByPause,

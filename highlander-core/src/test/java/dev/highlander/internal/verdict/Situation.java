@@ -5,7 +5,9 @@ import dev.highlander.internal.access.LastTerm;
 import dev.highlander.internal.access.LastTerm.End;
 import dev.highlander.internal.job.record.Acknowledgement;
 import dev.highlander.internal.job.record.JobRecord;
+import dev.highlander.internal.job.record.ListMark;
 import dev.highlander.internal.job.request.Departures;
+import dev.highlander.internal.job.request.KnownLists;
 import dev.highlander.internal.request.ClaimsMessage;
 import dev.highlander.internal.request.DirectorySnapshot;
 import dev.highlander.internal.request.LivingNodes;
@@ -31,6 +33,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,6 +50,8 @@ final class Situation {
     private final List<Entry> entries = new ArrayList<>();
     private final List<Standstill> standstills = new ArrayList<>();
     private final List<JobStatus> jobs = new ArrayList<>();
+    private final Set<String> listed = new HashSet<>();
+    private final Map<Key, ListMark> marks = new HashMap<>();
     private final List<Recorded> terms = new ArrayList<>();
     private final List<ClaimsMessage> claims = new ArrayList<>();
     private final List<Listing> listings = new ArrayList<>();
@@ -318,6 +323,31 @@ final class Situation {
                         Map.of()));
     }
 
+    Situation listing(String prefix, int count, Outcome last) {
+        for (int i = 0; i < count; i++) {
+            JobStatus like = job(last).jobs.removeLast();
+            jobs.add(new JobStatus(
+                    RELAY,
+                    prefix + i,
+                    like.schedule(),
+                    like.next(),
+                    like.lastSuccess(),
+                    like.unsuccessfulSince(),
+                    false,
+                    true,
+                    like.problem(),
+                    like.history(),
+                    Map.of()));
+            listed.add(JobRecord.idOf(RELAY, prefix + i));
+        }
+        return marked(ListMark.NONE);
+    }
+
+    Situation marked(ListMark mark) {
+        marks.put(RELAY, mark);
+        return this;
+    }
+
     Situation lasting(int seconds) {
         lasted = Duration.ofSeconds(seconds);
         return this;
@@ -345,6 +375,7 @@ final class Situation {
                 (key, listed) -> key.equals(listed) || (key.equals(RELAY) && listed.equals(NUMBER_OF_RELAY)),
                 standstills,
                 jobs,
+                new KnownLists(listed, marks),
                 pendingRetries,
                 Set.of(),
                 endedByPause,

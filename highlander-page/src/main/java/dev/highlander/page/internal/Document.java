@@ -29,6 +29,7 @@ public final class Document {
             "moves.js",
             "timeline.js",
             "keys.js",
+            "lists.js",
             "output.js",
             "views.js",
             "places.js",

@@ -89,11 +89,11 @@ public final class Page implements AutoCloseable {
         return watch.latest().join().picture().error();
     }
 
-    /** Answers with all keys, or with one key and all its history. Never blocks. */
-    public CompletableFuture<Reply> state(Optional<String> key) {
+    /** Answers with all keys, or with one key and all its history, and one of its listed jobs. Never blocks. */
+    public CompletableFuture<Reply> state(Optional<String> key, Optional<String> job) {
         return watch.latest()
                 .thenApply(shot -> key.map(
-                                name -> Reply.json(200, shot.picture().only(name, shot.verdict())))
+                                name -> Reply.json(200, shot.picture().only(name, job, shot.verdict())))
                         .orElseGet(() -> new Reply(200, Reply.JSON, shot.overview())))
                 .completeOnTimeout(
                         Reply.error(503, "The lock service has not answered yet. Check whether it runs."),

@@ -7,6 +7,7 @@ import dev.highlander.internal.verdict.Concern;
 import dev.highlander.internal.verdict.Concern.Level;
 import dev.highlander.internal.verdict.KeyState;
 import dev.highlander.internal.verdict.KeyVerdict;
+import dev.highlander.internal.verdict.ListVerdict;
 import dev.highlander.internal.verdict.NodeVerdict;
 import dev.highlander.internal.verdict.Verdict;
 import dev.highlander.job.JobStatus;
@@ -18,6 +19,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * All that the page shows. The components are the fields of the JSON API, which docs/reference/page.md describes.
@@ -70,7 +72,12 @@ public record Picture(
     /** {@code shortened} says whether older terms or runs are left out. */
     record Past(boolean storesTerms, boolean storesRuns, Instant seenSince, boolean shortened) {}
 
-    /** {@code sameMachine} is the shared key of a job. A shared key names itself. */
+    /**
+     * One key.
+     *
+     * @param sameMachine the shared key of a job. A shared key names itself
+     * @param jobs has only the first failing ones of the listed jobs, which {@code list} counts
+     */
     record KeyView(
             String key,
             KeyState state,
@@ -80,6 +87,7 @@ public record Picture(
             Optional<Standstill> pause,
             Optional<String> sameMachine,
             List<JobView> jobs,
+            Optional<ListVerdict.Counts> list,
             List<TermView> terms,
             List<Interruption> interruptions) {
         /** A shortened list keeps the latest loss or failure, and an operator's latest move, unless this many terms have followed. */
@@ -100,8 +108,18 @@ public record Picture(
                     pause,
                     sameMachine,
                     shortened,
+                    list,
                     first(terms, kept),
                     first(interruptions, max));
+        }
+
+        /** Puts a listed job that a viewer has asked for before the others. */
+        KeyView with(JobView found) {
+            List<JobView> all = Stream.concat(
+                            Stream.of(found), jobs.stream().filter(job -> !job.name.equals(found.name)))
+                    .toList();
+            return new KeyView(
+                    key, state, level, holder, standbys, pause, sameMachine, all, list, terms, interruptions);
         }
 
         /** The number of terms up to the latest rare one. Zero if there is none, or if it is too old. */
@@ -126,6 +144,7 @@ public record Picture(
      */
     record JobView(
             String name,
+            boolean listed,
             KeyState state,
             Optional<Level> level,
             String schedule,
@@ -136,10 +155,11 @@ public record Picture(
             boolean manualRunWaiting,
             Optional<String> problem,
             List<RunRecord> runs) {
-        static JobView of(KeyVerdict.Job verdict) {
+        static JobView of(KeyVerdict.Job verdict, boolean isListed) {
             JobStatus job = verdict.status();
             return new JobView(
                     job.name(),
+                    isListed,
                     verdict.state(),
                     Concern.worst(verdict.concerns()),
                     job.schedule(),
@@ -164,6 +184,7 @@ public record Picture(
         JobView withLatest(int max) {
             return new JobView(
                     name,
+                    listed,
                     state,
                     level,
                     schedule,
@@ -229,13 +250,21 @@ public record Picture(
         return new Picture(site, at, error, verdict, headline, past, concerns, shortened, nodes);
     }
 
-    /** Leaves out all other keys. {@code whole} is the verdict that this picture shows. */
-    Picture only(String key, Verdict whole) {
+    /** Leaves out all other keys, and adds the listed {@code job}. {@code whole} is the verdict that this picture shows. */
+    Picture only(String key, Optional<String> job, Verdict whole) {
         Verdict part = whole.only(each -> each.toString().equals(key));
         List<Concern> own = part.concerns().stream()
                 .map(concern -> concern.about(List.of()))
                 .toList();
-        List<KeyView> views = keys.stream().filter(each -> each.key.equals(key)).toList();
+        Optional<JobView> found = part.keys().stream()
+                .flatMap(each -> each.list().stream())
+                .flatMap(list -> job.flatMap(list::job).stream())
+                .findFirst()
+                .map(listed -> JobView.of(listed, true));
+        List<KeyView> views = keys.stream()
+                .filter(each -> each.key.equals(key))
+                .map(each -> found.map(each::with).orElse(each))
+                .toList();
         return new Picture(site, at, error, part.overall(), part.headline(), history, own, views, nodes);
     }
 

@@ -4,6 +4,7 @@ import dev.highlander.internal.verdict.Concern;
 import dev.highlander.internal.verdict.JobFiles;
 import dev.highlander.internal.verdict.KeyState;
 import dev.highlander.internal.verdict.KeyVerdict;
+import dev.highlander.internal.verdict.ListVerdict;
 import dev.highlander.internal.verdict.NodeVerdict;
 import dev.highlander.internal.verdict.Reading;
 import dev.highlander.internal.verdict.Reading.Gap;
@@ -133,7 +134,11 @@ final class ReadingHistory {
     }
 
     private static KeyView view(KeyVerdict key, Optional<String> sameMachine, SeenTerms terms) {
-        List<JobView> jobs = key.jobs().stream().map(JobView::of).toList();
+        List<JobView> jobs = key.jobs().stream()
+                .map(job -> JobView.of(
+                        job,
+                        key.list().filter(list -> list.shown().contains(job)).isPresent()))
+                .toList();
         return new KeyView(
                 key.key().toString(),
                 key.state(),
@@ -143,6 +148,7 @@ final class ReadingHistory {
                 key.pause(),
                 sameMachine,
                 jobs,
+                key.list().map(ListVerdict::counts),
                 terms.with(key.terms()),
                 terms.interruptions());
     }

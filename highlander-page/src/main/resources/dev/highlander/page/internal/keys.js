@@ -112,8 +112,10 @@ function keyCells(row) {
   const actions = [...(job ? jobButtons(key, job) : []), ...keyButtons(key)];
   const failure = ['failed', 'failing', 'ended'].includes(row.state) && linkToFailure(key, job);
   return [
-    h('div.name', h('a', { href: linkTo(key.key) }, h('bdi', key.key), job && job.name !== key.key && [' / ', h('bdi', job.name)]),
-      below(job ? scheduleOf(job) || 'job' : isSharedKey(key) ? 'keeps its jobs on one machine' : 'singleton')),
+    h('div.name', h('a', { href: linkTo(key.key, job?.listed && job) },
+      h('bdi', key.key), job && job.name !== key.key && [' / ', h('bdi', job.name)]),
+      below(job ? scheduleOf(job) || 'job' : isSharedKey(key) ? 'keeps its jobs on one machine' : 'singleton'),
+      key.list && job === key.jobs[0] && below(summaryOf(key.list))),
     h('div', failure ? h('a.state', { href: failure }, stateBadge(row)) : stateBadge(row),
       job?.failed && row.state !== 'failed' && below(h('a', { href: linkToFailure(key, job) ?? linkTo(key.key) }, 'failed earlier')),
       hasSharedPause(key) && below('with ', keyLink(key.pause.name))),

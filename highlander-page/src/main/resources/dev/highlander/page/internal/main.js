@@ -4,6 +4,7 @@ const state = {
   route: {}, // the key, job and run in the address
   picture: null, // the last answer of api/state
   pictureOf: undefined, // the key that this answer is about
+  jobOfPicture: undefined, // the listed job that it was asked for
   receivedAt: 0, // when that answer came
   failure: null, // why the last call failed
   output: null,
@@ -82,12 +83,12 @@ let polls = 0;
 async function poll() {
   clearTimeout(timer);
   const own = ++polls;
-  const { key } = state.route;
-  const { body, size } = await call(key ? 'state?' + new URLSearchParams({ name: key }) : 'state');
+  const { key, job } = state.route;
+  const { body, size } = await call(key ? 'state?' + new URLSearchParams(job ? { name: key, job } : { name: key }) : 'state');
   if (own !== polls) return;
   state.failure = body.site ? null : body.error;
   if (body.site) {
-    Object.assign(state, { picture: body, pictureOf: key, receivedAt: now() });
+    Object.assign(state, { picture: body, pictureOf: key, jobOfPicture: job, receivedAt: now() });
     keepOutputCurrent();
   }
   // A large answer is fetched less often, and a hidden tab fetches nothing.

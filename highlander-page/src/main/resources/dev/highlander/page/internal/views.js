@@ -15,7 +15,7 @@ function overview() {
       h('div.heading', h('h1.verdict.' + TONES[verdict().verdict], { id: 'title', tabindex: -1 }, verdict().headline),
         h('p.totals', !state.picture.at ? 'Singletons, jobs and nodes are not known.' : [
           [keys.filter(key => !key.jobs.length && !isSharedKey(key)).length, 'singleton'],
-          [keys.reduce((sum, key) => sum + key.jobs.length, 0), 'job'],
+          [keys.reduce((sum, key) => sum + numberOfJobs(key), 0), 'job'],
           [nodes.filter(node => node.state === 'up').length, 'node'],
         ].map(([number, noun]) => h('span', count(number, noun), noun === 'node' && ' up')))),
       concernList(concerns)),
@@ -61,8 +61,9 @@ function keyView() {
     const remark = isWhole() ? 'No node holds or wants this key, and no run of it is known.' : 'The state of this key is not known.';
     return [back, h('section.card', h('div.heading', title), h('p.remark', remark))];
   }
-  const lacksRun = state.route.job && state.pictureOf && isWhole() && !runInAddress(key);
-  const subject = key.jobs.length === 1 ? rowsOf([key])[0] : key;
+  const lacksRun = state.route.job && state.route.run && state.pictureOf && (!key.list || state.jobOfPicture === state.route.job) &&
+    isWhole() && !runInAddress(key);
+  const subject = key.jobs.length === 1 && !key.list ? rowsOf([key])[0] : key;
   const facts = [
     ['Node', key.holder ? nodeName(key.holder.node) : faint('none')],
     ['Since', key.holder?.since && clock(heldSince(key))],
@@ -80,6 +81,7 @@ function keyView() {
       factList(facts),
       lacksRun && h('p.remark.error', 'The run of this link is no longer in the history, which keeps only the latest runs.'),
       concernList(state.picture.concerns.filter(({ keys }) => !keys.length || keys.includes(key.key)).map(each => ({ ...each, keys: [] })))),
+    key.list && listCard(key),
     key.jobs.map(job => jobCard(key, job)),
     !key.jobs.length && !isSharedKey(key) && h('section.card', { 'data-id': 'output' }, h('div.heading', h('h2', 'Output')), h('div.opened', outputOf(key))),
     timeline([key], true),
@@ -124,7 +126,7 @@ function jobCard(key, job) {
     h('ul.runs', (opened && !job.runs.includes(opened) ? [...job.runs, opened] : job.runs).map(run => {
       const isOpen = run === opened;
       return h('li', { 'data-id': idOfRun(run) },
-        h('a.line', { href: isOpen ? linkTo(key.key) : linkTo(key.key, job, run), 'aria-expanded': String(isOpen) },
+        h('a.line', { href: isOpen ? linkTo(key.key, job.listed && job) : linkTo(key.key, job, run), 'aria-expanded': String(isOpen) },
           badge(outcomeOf(job, run)), h('span.whole', clock(timeOfRun(run))), nodeName(run.node), faint(h('bdi', remarksOn(run)))),
         isOpen && h('div.opened',
           factList([

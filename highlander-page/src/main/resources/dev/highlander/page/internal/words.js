@@ -93,7 +93,7 @@ const nodeName = node => h('bdi.node.' + colorOf(node), node);
 
 // A link to a key, or to a run of one of its jobs.
 function linkTo(key, job, run) {
-  return '#' + new URLSearchParams(run ? { key, job: job.name, run: idOfRun(run) } : { key });
+  return '#' + new URLSearchParams(run ? { key, job: job.name, run: idOfRun(run) } : job ? { key, job: job.name } : { key });
 }
 
 // The words of a stop are part of the stored format.

@@ -188,7 +188,7 @@ class PageTest {
     }
 
     private static JsonNode state(Page page) {
-        return json(page.state(Optional.empty()).join());
+        return json(page.state(Optional.empty(), Optional.empty()).join());
     }
 
     @Test
@@ -198,7 +198,7 @@ class PageTest {
 
         List<CompletableFuture<Reply>> replies = IntStream.range(0, 20)
                 .parallel()
-                .mapToObj(viewer -> page.state(Optional.of("relay").filter(key -> viewer % 2 == 0)))
+                .mapToObj(viewer -> page.state(Optional.of("relay").filter(key -> viewer % 2 == 0), Optional.empty()))
                 .toList();
 
         assertThat(replies)

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.Standstill;
 import dev.highlander.internal.job.request.Departures;
+import dev.highlander.internal.job.request.KnownLists;
 import dev.highlander.internal.request.ClaimsMessage;
 import dev.highlander.internal.request.ClaimsMessage.Claim;
 import dev.highlander.internal.request.DirectorySnapshot;
@@ -148,6 +149,7 @@ class ReadingHistoryTest {
                         isListedAs,
                         standstills,
                         jobs,
+                        KnownLists.NONE,
                         Set.of(),
                         Set.of(),
                         Set.of(),
@@ -421,7 +423,10 @@ class ReadingHistoryTest {
         assertThat(whole.limitedTo(21).history().shortened()).isFalse();
         assertThat(whole.limitedTo(6).history().shortened()).isTrue();
         assertThat(key(whole.limitedTo(6)).jobs().get(0).runs()).hasSize(5);
-        assertThat(key(whole.only("relay", memory.verdict())).jobs().get(0).runs())
+        assertThat(key(whole.only("relay", Optional.empty(), memory.verdict()))
+                        .jobs()
+                        .get(0)
+                        .runs())
                 .hasSize(20);
     }
 

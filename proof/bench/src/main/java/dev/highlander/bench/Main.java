@@ -25,6 +25,7 @@ public final class Main {
                    highlander bench first [N [WORD...]]
                    highlander bench keys [N...]
                    highlander bench items [N]
+                   highlander bench lists [N]
 
             Without a word it causes the same faults for several ways to run one job on three nodes. On Postgres:
             Highlander's locks and tables, a plain pg_advisory_lock, Spring Integration and ShedLock. On Kubernetes:
@@ -63,6 +64,9 @@ public final class Main {
 
             items: the throughput of Term.forEach and of invokeAll, with items of 1 ms on eight threads. N rounds, 10 unless
             given, which takes two minutes.
+
+            lists: what 300 and 3000 listed jobs cost if they are due together, beside db-scheduler. N rounds, 3 unless given, of
+            two minutes each.
             """;
 
     private Main() {}
@@ -95,6 +99,8 @@ public final class Main {
             Costs.run(Costs.named(List.of(rest)));
         } else if (what.equals("items") && (rest.length == 0 || rest[0].matches("[1-9]\\d{0,3}"))) {
             Items.run(times(rest, 10));
+        } else if (what.equals("lists") && (rest.length == 0 || rest[0].matches("[1-9]\\d{0,3}"))) {
+            Lists.run(times(rest, 3));
         } else if (args.length == 0
                 || (what.equals("--rounds") && rest.length >= 1 && rest[0].matches("[1-9]\\d{0,3}"))) {
             compare(Comparison.atEqualTimeouts(), times(rest, 3), words(rest));

@@ -1,7 +1,7 @@
 package dev.highlander.compatibility;
 
 import dev.highlander.Highlander;
-import dev.highlander.job.Schedule;
+import dev.highlander.job.JobSpec;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.micrometer.HighlanderMetrics;
@@ -15,6 +15,7 @@ import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -50,7 +51,7 @@ class PromisedMetricsTest {
         locks.grant(key);
         time.runUntilIdle();
         child.ended.complete(Exit.completed());
-        highlander.schedule("relay", Schedule.cron("@daily"), run -> {});
+        highlander.schedule(JobSpec.listing("relay", Duration.ofDays(1), jobs -> {}));
         time.runUntilIdle();
 
         SortedSet<String> lines = new TreeSet<>();

@@ -1,7 +1,7 @@
 package dev.highlander.manual;
 
 import dev.highlander.Highlander;
-import dev.highlander.job.Schedule;
+import dev.highlander.job.JobSpec;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Lease;
 import dev.highlander.micrometer.HighlanderMetrics;
@@ -12,6 +12,7 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -59,7 +60,7 @@ final class MetricsPage {
         Highlander.with(locks)
                 .withoutShutdownHook()
                 .listener(HighlanderMetrics.of(registry, locks))
-                .schedule("report", Schedule.cron("@daily"), run -> {});
+                .schedule(JobSpec.listing("report", Duration.ofDays(1), jobs -> {}));
         time.runUntilIdle();
         return registry.scrape();
     }

@@ -11,6 +11,8 @@ import dev.highlander.Singleton;
 import dev.highlander.WhenStuck;
 import dev.highlander.embedded.PostgresServer;
 import dev.highlander.internal.access.OptionalRecords;
+import dev.highlander.internal.shared.BatchedWrites;
+import dev.highlander.internal.shared.BatchedWrites.Change;
 import dev.highlander.internal.shared.ReservationShelf;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.Schedule;
@@ -76,6 +78,26 @@ final class JobTableTest {
     @AfterEach
     void close() throws SQLException {
         database.close();
+    }
+
+    @Test
+    void a_batch_writes_only_the_records_that_are_as_expected() throws Exception {
+        mayCreateIn("public");
+        String other = UUID.randomUUID().toString();
+        try (Locks locks = service(settings()).open(settings())) {
+            JobRecords records = locks.jobRecords();
+            BatchedWrites batch = (BatchedWrites) records;
+            assertThat(records.absence()).isEmpty();
+            assertThat(records.replace(ID, "", "a;1") && records.replace(other, "", "b;1"))
+                    .isTrue();
+
+            assertThat(batch.replaceAll(List.of(new Change(ID, "a;1", "a;%2"), new Change(other, "b;1", "b;'2"))))
+                    .isTrue();
+            assertThat(batch.replaceAll(List.of(new Change(ID, "b;'2", "wrong"), new Change(other, "b;'2", "b;3"))))
+                    .isFalse();
+
+            assertThat(records.readAll()).isEqualTo(Map.of(ID, "a;%2", other, "b;3"));
+        }
     }
 
     @Test

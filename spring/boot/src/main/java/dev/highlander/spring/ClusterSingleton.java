@@ -52,7 +52,8 @@ import org.springframework.aot.hint.annotation.Reflective;
  * not start if another bean calls a job, or if other code calls a loop. Trigger a job with {@link dev.highlander.Request#runNow(String)}.
  *
  * <p>A job or loop has no parameters, or a {@link dev.highlander.Term}, which stands for this instance's time as the holder of the key. A
- * {@code @Scheduled} method may take a {@link dev.highlander.job.Run} instead.
+ * {@code @Scheduled} method may take a {@link dev.highlander.job.Run} instead, or a {@link dev.highlander.job.JobList} to list further
+ * jobs.
  *
  * <h2>What a job or loop must do</h2>
  *

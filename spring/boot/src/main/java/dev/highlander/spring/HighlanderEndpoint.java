@@ -7,6 +7,7 @@ import dev.highlander.Locator;
 import dev.highlander.Request;
 import dev.highlander.Singleton;
 import dev.highlander.State;
+import dev.highlander.internal.health.NodeHealth;
 import dev.highlander.internal.health.Reachability;
 import dev.highlander.lock.Holder;
 import dev.highlander.lock.Key;
@@ -102,6 +103,27 @@ public final class HighlanderEndpoint {
         List<SingletonReport> found = report(find(key));
         addSwitchedOff(found, key::equals);
         return found.isEmpty() ? null : found;
+    }
+
+    /**
+     * Reports one job of a singleton with its history, also a listed one. Reads the records of the lock service. Returns null if there is
+     * no such job.
+     */
+    public @Nullable JobReport job(String key, String job) {
+        Singleton singleton = find(key).stream().findFirst().orElse(null);
+        try {
+            return singleton == null
+                    ? null
+                    : highlander.history().stream()
+                            .filter(each -> each.key().equals(singleton.key())
+                                    && each.name().equals(job))
+                            .findFirst()
+                            .map(found -> JobReport.of(found, NodeHealth.listOf(singleton, job)))
+                            .orElse(null);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("Interrupted before the records were read.", e);
+        }
     }
 
     private void addSwitchedOff(List<SingletonReport> reports, Predicate<String> isMeant) {
@@ -244,7 +266,9 @@ public final class HighlanderEndpoint {
                             Optional.ofNullable(holders.get(singleton.key())),
                             last.of(singleton.key()),
                             watch.hasStoppedBean(singleton)),
-                    singleton.jobs().stream().map(JobReport::of).toList()));
+                    singleton.jobs().stream()
+                            .map(job -> JobReport.of(job, NodeHealth.listOf(singleton, job.name())))
+                            .toList()));
         }
         return reports;
     }

@@ -1,12 +1,14 @@
 package dev.highlander.spring;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.highlander.internal.job.record.ListMark;
 import dev.highlander.job.JobStatus;
 import dev.highlander.job.RunRecord;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.actuate.endpoint.OperationResponseBody;
 
 /**
  * The endpoint's report on one job. The fields are those of {@link JobStatus}, with null for an absent value.
@@ -20,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param stored whether the lock service stores the job's record
  * @param problem why this instance can't read or write the record
  * @param history the latest runs on all instances, and ticks that did not run; the newest first
+ * @param list sums up the jobs that this job lists; null unless it takes a {@link dev.highlander.job.JobList}
  */
 @JsonInclude(JsonInclude.Include.ALWAYS)
 public record JobReport(
@@ -31,7 +34,20 @@ public record JobReport(
         boolean overdue,
         boolean stored,
         @Nullable String problem,
-        List<RunReport> history) {
+        List<RunReport> history,
+        @Nullable ListReport list)
+        implements OperationResponseBody {
+    /**
+     * The jobs of a list, as its holder has counted them a few seconds ago.
+     *
+     * @param listed the number of jobs
+     * @param waiting how many wait for their turn
+     * @param failing how many are overdue or hang, or have a latest result that is neither a success nor acknowledged
+     * @param refused how many rows have got no job
+     * @param failingJobs the names of up to ten failing jobs
+     */
+    @JsonInclude(JsonInclude.Include.ALWAYS)
+    public record ListReport(int listed, int waiting, int failing, int refused, List<String> failingJobs) {}
 
     /**
      * A run, or consecutive ticks that did not run. The fields are those of {@link RunRecord}.
@@ -62,7 +78,7 @@ public record JobReport(
             @Nullable String ended,
             String detail) {}
 
-    static JobReport of(JobStatus job) {
+    static JobReport of(JobStatus job, Optional<ListMark> list) {
         return new JobReport(
                 job.name(),
                 job.schedule(),
@@ -72,7 +88,18 @@ public record JobReport(
                 job.overdue(),
                 job.stored(),
                 job.problem().orElse(null),
-                job.history().stream().map(JobReport::of).toList());
+                job.history().stream().map(JobReport::of).toList(),
+                list.map(JobReport::of).orElse(null));
+    }
+
+    private static ListReport of(ListMark mark) {
+        ListMark.Counts counts = mark.counts();
+        return new ListReport(
+                counts.listed(),
+                counts.waiting(),
+                counts.failing(),
+                mark.refusal().rows(),
+                counts.failingNames());
     }
 
     private static RunReport of(RunRecord run) {

@@ -22,7 +22,7 @@ public final class AgentRecords {
     public static final String AGENTS = "job-agents";
 
     private static final String AGENTS_ID = SharedRecord.nameOf(AGENTS);
-    private static final String REMOVED_MARK = ";job-removed";
+    static final String REMOVED_MARK = ";job-removed";
 
     private AgentRecords() {}
 

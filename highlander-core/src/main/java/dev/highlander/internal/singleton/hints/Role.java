@@ -98,13 +98,14 @@ sealed class Role permits JobsRole, SharedKeyRunner, FollowerRole {
 
     List<String> awaitedJobs() {
         return view.jobs().stream()
+                .flatMap(OpenJob::withListed)
                 .filter(job -> job.runsSince().isPresent())
                 .map(OpenJob::label)
                 .toList();
     }
 
     boolean isIdle() {
-        return view.jobs().stream().allMatch(OpenJob::isIdle);
+        return view.jobs().stream().flatMap(OpenJob::withListed).allMatch(OpenJob::isIdle);
     }
 
     /** None unless the jobs could move to another node without a loss. */

@@ -40,6 +40,9 @@ final class JobJudge {
     private final Map<String, SimulatedTerm> runningByGroup = new HashMap<>();
     private final Map<String, Long> freeSinceByGroup = new HashMap<>();
 
+    /** When a listed job last waited for a place. */
+    private long listWaitedAt;
+
     private record Try(long tick, int attempt, boolean byHand) {
         static Try of(RunRecord run) {
             return new Try(run.tick().toEpochMilli(), run.attempt(), run.byHand());
@@ -114,6 +117,7 @@ final class JobJudge {
             check(tick <= term.node.clock(), job, "begins early", tick);
             check(job.spec.runsLateTicks() || tick >= term.since, job, "runs a late tick against its setting", tick);
             long waited = Math.max(tick, freeSinceByGroup.getOrDefault(job.group(), 0L));
+            waited = job.isListed ? Math.max(waited, listWaitedAt) : waited;
             long unnoticed = !sim.mode.hasFaults() ? 0 : sim.mode.hasSkew() ? 3 * JobSim.SKEW : JobSim.LEASE;
             long limit = Math.max(JobSim.LATE, job.spec.catchUp().toMillis()) + unnoticed;
             boolean wasPaused = sim.pause.since() <= tick && tick <= sim.pause.until();
@@ -187,6 +191,27 @@ final class JobJudge {
         }
     }
 
+    void waitsForPlace() {
+        listWaitedAt = sim.now;
+    }
+
+    /** {@code readTerm} has written the record that was read, and {@code storedWait} is the last wait that earlier terms have stored. */
+    void loggedOfListed(Job job, RunRecord entry, long readTerm, long storedWait) {
+        long last = entry.lastTick().toEpochMilli();
+        if (entry.outcome() == UNKNOWN) {
+            check(readTerm < sim.unrecordedTerm, job, "loses a tick to a term that did not list it", last);
+        } else if (entry.outcome() == MISSED
+                && !entry.byHand()
+                && job.spec.runsLateTicks()
+                && job.after(last) > sim.now) {
+            check(
+                    last > storedWait || sim.now - storedWait > JobSim.LATE,
+                    job,
+                    "drops a tick that waited for its turn",
+                    last);
+        }
+    }
+
     void told(Job job, JobRecord record) {
         if (!sim.mode.hasFaults()) { // no text is lost, so the nodes are as good as a store
             stored(job, record);
@@ -236,7 +261,7 @@ final class JobJudge {
             checkRetry(job, of(job).stored, record);
             of(job).stored = record;
         }
-        if (sim.mode != Mode.WRONG_CLOCKS && !sim.mode.hasDumps()) {
+        if (sim.mode != Mode.WRONG_CLOCKS && sim.mode != Mode.LISTED_WITH_LOST_TERMS && !sim.mode.hasDumps()) {
             account(job, record);
         }
     }
@@ -268,6 +293,9 @@ final class JobJudge {
             long last = entry.lastTick().toEpochMilli();
             check(last < newer, job, "has two entries for one tick", last);
             newer = tick;
+            if (job.isListed && job.is(Kind.DELAY) && entry.ticks() > 1) {
+                continue; // each return to the list may leave out one tick of a delay, at any distance from the last
+            }
             for (long count = 1; count <= entry.ticks(); count++, tick = job.after(tick)) {
                 check((count == entry.ticks()) == (tick == last), job, "has miscounted its ticks", tick);
                 Outcome before = accounts.put(tick, entry.outcome());

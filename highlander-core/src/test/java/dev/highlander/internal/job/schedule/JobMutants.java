@@ -3,6 +3,7 @@ package dev.highlander.internal.job.schedule;
 import dev.highlander.internal.job.record.Entries;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.record.JobRecord.Ending;
+import dev.highlander.internal.job.record.ListMark;
 import dev.highlander.internal.job.record.RunId;
 import dev.highlander.internal.job.record.Ticks;
 import dev.highlander.internal.job.schedule.JobSim.Mode;
@@ -17,6 +18,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** Plausible mistakes in the machine, in its parts and in the store, one rule dropped in each. */
 enum JobMutants implements JobSim.Parts {
@@ -62,7 +64,12 @@ enum JobMutants implements JobSim.Parts {
     DROPS_TICKS_IN_SILENCE(Mode.STORE, "no account"),
     SETS_A_TIMER_IN_THE_PAST(Mode.CROWDED, "spins"),
     KEEPS_ITS_PLACE_WHEN_REFUSED(Mode.CROWDED, "keeps a place"),
-    KEEPS_ITS_TURN_WHEN_REFUSED(Mode.CROWDED, "keeps its group waiting");
+    KEEPS_ITS_TURN_WHEN_REFUSED(Mode.CROWDED, "keeps its group waiting"),
+    REPLACES_A_LISTED_JOB_DURING_ITS_RUN(Mode.LISTED, "overlaps"),
+    FORGETS_THE_QUEUE_AT_A_CRASH(Mode.LISTED, "waited for its turn"),
+    TRUSTS_NO_READER(Mode.LISTED, "did not list it"),
+    TRUSTS_ANY_READER(Mode.LISTED_WITH_LOST_TERMS, "twice"),
+    PASSES_NO_DOUBT_ON(Mode.LISTED_WITH_LOST_TERMS, "twice");
 
     /** The mode in which the simulation must find this mistake. */
     final Mode mode;
@@ -78,6 +85,38 @@ enum JobMutants implements JobSim.Parts {
     @Override
     public JobMachine machine(JobTerm term) {
         return new Machine(this, term);
+    }
+
+    @Override
+    public Roster roster() {
+        return new Roster() {
+            @Override
+            public boolean hasEnded(JobMachine machine) {
+                return JobMutants.this == REPLACES_A_LISTED_JOB_DURING_ITS_RUN
+                        ? machine.isStopping()
+                        : super.hasEnded(machine);
+            }
+        };
+    }
+
+    @Override
+    public ListResumePoint listResumePoint(long token, OptionalLong previous) {
+        return new ListResumePoint(token, previous) {
+            @Override
+            public ListMark adopt(ListMark stored, boolean isComplete) {
+                ListMark known = new ListMark(
+                        JobMutants.this == PASSES_NO_DOUBT_ON ? 0 : stored.doubtedTerm(),
+                        JobMutants.this == FORGETS_THE_QUEUE_AT_A_CRASH ? 0 : stored.waitedUntil(),
+                        stored.counts(),
+                        stored.refusal());
+                return super.adopt(known, isComplete || JobMutants.this == TRUSTS_ANY_READER);
+            }
+
+            @Override
+            public OptionalLong previous() {
+                return JobMutants.this == TRUSTS_NO_READER ? previous : super.previous();
+            }
+        };
     }
 
     @Override

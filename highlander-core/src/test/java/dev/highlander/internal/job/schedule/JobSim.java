@@ -1,6 +1,7 @@
 package dev.highlander.internal.job.schedule;
 
 import dev.highlander.internal.job.record.JobRecord;
+import dev.highlander.internal.job.record.ListMark;
 import dev.highlander.internal.job.record.Ticks;
 import dev.highlander.internal.shared.Stamp;
 import dev.highlander.job.JobSpec;
@@ -73,6 +74,10 @@ final class JobSim {
          * of renames. At last an operator may forget the old record.
          */
         RENAMES,
+        /** As {@link #STORE}, and the first job lists the others. Rows are edited and removed, and some terms end before they list. */
+        LISTED,
+        /** As {@link #LISTED}, and the store may lose all writes of a term that has crashed. */
+        LISTED_WITH_LOST_TERMS,
         /** Only orderly stops. */
         ORDERLY,
         ORDERLY_WITHOUT_STORE,
@@ -85,6 +90,10 @@ final class JobSim {
 
         boolean hasDumps() {
             return this == DUMPS || this == DEPLOYMENTS_WITH_DUMPS;
+        }
+
+        boolean hasList() {
+            return this == LISTED || this == LISTED_WITH_LOST_TERMS;
         }
 
         boolean hasSkew() {
@@ -106,6 +115,14 @@ final class JobSim {
             return new JobMachine(term);
         }
 
+        default Roster roster() {
+            return new Roster();
+        }
+
+        default ListResumePoint listResumePoint(long token, OptionalLong previous) {
+            return new ListResumePoint(token, previous);
+        }
+
         default boolean isStill(Stamp stored, Stamp expected) {
             return stored.equals(expected);
         }
@@ -116,8 +133,12 @@ final class JobSim {
     }
 
     /** A record as it is stored or told. It is turned into a text only when it is read, because that takes most of the time. */
-    record Text(JobRecord record, Stamp stamp) {
+    record Text(JobRecord record, Stamp stamp, ListMark mark) {
         static final Text NONE = new Text(null, Stamp.NONE);
+
+        Text(JobRecord record, Stamp stamp) {
+            this(record, stamp, ListMark.NONE);
+        }
     }
 
     /** A job, and all that the lock service stores about it. */
@@ -128,6 +149,9 @@ final class JobSim {
         Text dump = Text.NONE;
         boolean isRestored;
         long refusedUntil;
+        boolean isListed;
+        boolean isRemoved;
+        int edits;
 
         Job(JobSpec spec, long longestRun) {
             this.spec = spec;
@@ -241,6 +265,9 @@ final class JobSim {
     /** The latest pause that began while no node had the key. */
     JobTerm.Pause pause = JobTerm.Pause.NONE;
 
+    /** The latest term whose record of the reader was not in the store when the next one began. */
+    long unrecordedTerm;
+
     private final long seed;
     private final SplittableRandom random;
     private final PriorityQueue<Event> events =
@@ -254,6 +281,7 @@ final class JobSim {
     private long storeDownUntil;
     private long textsLostUntil;
     private long rolledBackUntil;
+    private boolean hasLostATerm;
 
     JobSim(Mode mode, long seed, Parts parts) {
         this.mode = mode;
@@ -268,6 +296,17 @@ final class JobSim {
         if (mode == Mode.RENAMES) {
             jobs.subList(1, 3).clear();
             jobs.set(0, rename.job());
+        }
+        if (mode.hasList()) {
+            jobs.clear();
+            jobs.add(new Job(
+                    JobSpec.of(
+                            "reader", Schedule.fixedDelay(Duration.ofSeconds(5)).anewEachTerm(), run -> {}),
+                    SECOND));
+            while (jobs.size() < 7) {
+                jobs.add(job("row-" + jobs.size(), jobs.size() < 4 ? 1 : between(0, 4)));
+                jobs.getLast().isListed = true;
+            }
         }
         while (mode == Mode.CROWDED && jobs.size() < 2 * JobQueue.WIDTH) {
             jobs.add(job("job-" + jobs.size(), between(0, 4)));
@@ -289,7 +328,7 @@ final class JobSim {
         if (mode == Mode.BY_HAND) {
             return new Job(spec, period * 9 / 10);
         }
-        spec = jobs.size() < 3 && chance(50) ? spec.group("group") : spec;
+        spec = !mode.hasList() && jobs.size() < 3 && chance(50) ? spec.group("group") : spec;
         spec = chance(50) ? spec.retries(2, Duration.ofMillis(between(100, 8 * SECOND))) : spec;
         spec = chance(30) ? spec.timeLimit(Duration.ofSeconds(between(2, 20))) : spec;
         spec = chance(20) ? spec.catchUp(Duration.ofSeconds(50)) : spec;
@@ -394,6 +433,9 @@ final class JobSim {
         if (holder != null && now > holder.node.frozenUntil) {
             holder.checkForStalls();
         }
+        if (mode.hasList()) {
+            editRows();
+        }
         if (mode == Mode.BY_HAND) {
             if (now % (200 * SECOND) < SECOND && holder != null) {
                 jobs.forEach(job -> after(between(0, 10 * SECOND), () -> holder.runNow(job)));
@@ -403,6 +445,12 @@ final class JobSim {
         } else if (now >= CALM && mode == Mode.WRONG_CLOCKS) {
             nodes.forEach(node -> setClock(node, 0));
         }
+    }
+
+    private void editRows() {
+        Job row = jobs.get((int) between(1, jobs.size() - 1));
+        row.edits += now < CALM && chance(15) ? 1 : 0;
+        row.isRemoved = now < CALM && chance(5);
     }
 
     private void fault() {
@@ -507,6 +555,11 @@ final class JobSim {
     void crash(Node node) {
         SimulatedTerm term = node.term;
         replace(node);
+        if (mode == Mode.LISTED_WITH_LOST_TERMS && term != null && term == holder && chance(50)) {
+            restarts++;
+            jobs.forEach(job -> job.stored = job.dump);
+            hasLostATerm = true;
+        }
         if (term != null) {
             takeOver(term);
         }
@@ -583,17 +636,30 @@ final class JobSim {
                 token++;
                 runTermWithoutRecords(Math.min(CALM, now + between(1, 70 * SECOND)));
             } else {
-                boolean isKnown = token > 0 && (isMixed || !isStormy() || chance(85));
+                boolean isKnown = token > 0 && (isMixed || mode.hasList() || !isStormy() || chance(85));
                 OptionalLong previous = isKnown ? OptionalLong.of(token) : OptionalLong.empty();
+                JobRecord ofReader = jobs.getFirst().stored.record();
+                unrecordedTerm = ofReader == null || ofReader.term() < token ? token : unrecordedTerm;
                 holder = new SimulatedTerm(this, node, ++token, previous);
                 node.term = holder;
                 holder.wake();
+                if (mode.hasList()) {
+                    dump();
+                    mayStopBeforeListing(holder);
+                }
                 if (mode.hasInitialDelay() && node.clock() < node.opened + INITIAL_DELAY && chance(80)) {
                     SimulatedTerm waiting = holder;
                     after(between(2 * SECOND, 30 * SECOND), () -> rollBack(waiting));
                 }
             }
         });
+    }
+
+    private void mayStopBeforeListing(SimulatedTerm term) {
+        if (isStormy() && chance(hasLostATerm ? 80 : 20)) {
+            term.node.after(100, () -> term.stop(false));
+        }
+        hasLostATerm = false;
     }
 
     /** A node without records runs the ticks of calendars that fall into its term. Its rates and delays have other ticks. */

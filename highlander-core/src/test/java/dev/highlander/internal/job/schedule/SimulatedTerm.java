@@ -4,6 +4,7 @@ import static dev.highlander.internal.job.record.JobRecord.NEVER;
 import static dev.highlander.internal.job.schedule.JobSim.SECOND;
 
 import dev.highlander.internal.job.record.JobRecord;
+import dev.highlander.internal.job.record.ListMark;
 import dev.highlander.internal.job.record.RecordChain;
 import dev.highlander.internal.job.record.RunId;
 import dev.highlander.internal.job.schedule.JobSim.Job;
@@ -37,6 +38,7 @@ final class SimulatedTerm {
     private final long token;
     private final List<Runner> runners = new ArrayList<>();
     private final JobQueue<Runner> queue = new JobQueue<>();
+    private final SimulatedList list;
     private long doubtedUntil;
     private long interruptedUntil;
     private boolean isStopping;
@@ -50,23 +52,37 @@ final class SimulatedTerm {
         this.token = token;
         this.since = node.clock();
         this.version = sim.mode == Mode.RENAMES ? sim.rename.nextVersion() : SimulatedRename.Version.OLD;
-        for (Job job : sim.jobs) {
-            JobTerm term = new JobTerm(
-                    Key.of("key"),
-                    version == SimulatedRename.Version.RENAMED ? sim.rename.renamed(job.spec) : job.spec,
-                    node.name,
-                    token,
-                    previous,
-                    since,
-                    JobSim.LATE,
-                    JobSim.LATE,
-                    JobSim.LEASE,
-                    SECOND,
-                    NEVER,
-                    node.opened,
-                    sim.pause);
-            runners.add(new Runner(job, node.machine(term)));
-        }
+        this.list = new SimulatedList(sim, this, token, previous);
+        sim.jobs.stream().filter(job -> !job.isListed).forEach(job -> add(job, previous, since));
+    }
+
+    Runner add(Job job, OptionalLong previous, long start) {
+        JobTerm term = new JobTerm(
+                Key.of("key"),
+                version == SimulatedRename.Version.RENAMED ? sim.rename.renamed(job.spec) : job.spec,
+                node.name,
+                token,
+                previous,
+                start,
+                JobSim.LATE,
+                JobSim.LATE,
+                JobSim.LEASE,
+                SECOND,
+                NEVER,
+                node.opened,
+                sim.pause);
+        runners.add(new Runner(job, node.machine(term)));
+        return runners.getLast();
+    }
+
+    void remove(Runner runner) {
+        runner.finish();
+        runner.isRemoved = true;
+        runners.remove(runner);
+    }
+
+    boolean hasEnded() {
+        return isStopping || isOver;
     }
 
     boolean isHeld() {
@@ -100,8 +116,9 @@ final class SimulatedTerm {
     }
 
     void runNow(Job job) {
-        Runner runner = runners.get(sim.jobs.indexOf(job));
-        if (!isStopping && !isOver) {
+        Runner runner =
+                runners.stream().filter(each -> each.job == job).findAny().orElse(null);
+        if (!hasEnded() && runner != null && !runner.machine.isStopping()) {
             runner.isAsked = true;
             runner.on(() -> runner.machine.runNow("somebody", runner.turn(), node.clock()));
         }
@@ -157,9 +174,14 @@ final class SimulatedTerm {
         }
     }
 
-    private final class Runner {
-        private final Job job;
-        private final JobMachine machine;
+    final class Runner {
+        final Job job;
+        final JobMachine machine;
+        RunRecord run;
+        boolean waitsForPlace;
+        private boolean isRemoved;
+        private Text read = Text.NONE;
+        private long firstReadTerm;
         private Stamp expected = Stamp.NONE;
         private RecordChain chain;
         private long version;
@@ -168,7 +190,7 @@ final class SimulatedTerm {
         private long failingSince = NEVER;
         private boolean isAsked;
         private long timer = NEVER;
-        private RunRecord run;
+
         private boolean ignoresInterrupts;
         private long endedAt;
 
@@ -188,7 +210,7 @@ final class SimulatedTerm {
         }
 
         void on(Runnable event) {
-            if (isFinished) {
+            if (isFinished || isRemoved) {
                 return;
             }
             showHold();
@@ -202,6 +224,10 @@ final class SimulatedTerm {
             }
         }
 
+        private boolean isReader() {
+            return sim.mode.hasList() && !job.isListed;
+        }
+
         private void showHold() {
             machine.held(isHeld());
             machine.interrupted(sim.now < interruptedUntil);
@@ -212,10 +238,20 @@ final class SimulatedTerm {
             showHold();
             if (isOver) {
                 machine.abandon(false);
-            } else if (isStopping) {
+            } else if (isStopping || (job.isListed && list.retires(this))) {
                 machine.stop(isPaused, now);
             }
-            List<JobAction> actions = machine.step(queue.admits(this) ? turn() : turn().and(Turn.QUEUED), now);
+            if (isReader() && machine.awaitsFirstWrite()) {
+                list.mark = list.resumePoint.adopt(read.mark(), machine.hasFoundProof());
+                list.storedWait = read.mark().waitedUntil();
+            }
+            boolean hasWaited = waitsForPlace;
+            waitsForPlace = job.isListed && list.lacksPlace(this);
+            if (hasWaited || waitsForPlace) {
+                sim.judge.waitsForPlace();
+            }
+            List<JobAction> actions = machine.step(
+                    waitsForPlace ? Turn.TAKEN : queue.admits(this) ? turn() : turn().and(Turn.QUEUED), now);
             if (machine.wantsToBegin()) {
                 sim.check(failingSince == NEVER, job.spec + " keeps a place although its record is refused");
                 queue.enter(this, now);
@@ -223,6 +259,9 @@ final class SimulatedTerm {
                 queue.leave(this).ifPresent(next -> node.after(0, () -> next.on(() -> {})));
             }
             actions.forEach(this::perform);
+            if (job.isListed) {
+                list.stepped(this);
+            }
             long wait = machine.wakeAt() - now;
             sim.check(wait > 0, job.spec + " spins");
             if (machine.wakeAt() != NEVER && !isOver && sim.now + wait != timer) {
@@ -242,7 +281,9 @@ final class SimulatedTerm {
             if (record != null && !isWriting && run == null && turn() == Turn.FREE) {
                 boolean isDue = isAsked || Math.min(record.due(), record.retryAt()) < node.clock();
                 boolean isQueued = machine.wantsToBegin() && !queue.admits(this);
-                sim.check(!isDue || isQueued || sim.mode == Mode.WRONG_CLOCKS, job.spec + " stalls");
+                sim.check(
+                        !isDue || isQueued || waitsForPlace || machine.isStopping() || sim.mode == Mode.WRONG_CLOCKS,
+                        job.spec + " stalls");
             }
         }
 
@@ -264,6 +305,9 @@ final class SimulatedTerm {
             } else if (action instanceof JobAction.Account account) {
                 isAsked &= !account.entry().byHand() || account.entry().attempt() > 0;
                 sim.judge.logged(job, account.entry(), node.clock());
+                if (job.isListed) {
+                    sim.judge.loggedOfListed(job, account.entry(), firstReadTerm, list.storedWait);
+                }
             } else if (action instanceof JobAction.Superseded) {
                 end();
             }
@@ -286,6 +330,7 @@ final class SimulatedTerm {
             boolean isRestored = job.isRestored;
             return () -> {
                 expect(text);
+                firstReadTerm = text.record() == null ? 0 : text.record().term();
                 on(() -> machine.found(
                         new Found(true, latestOf(text).map(this::ofEarlierRelease), OptionalLong.empty(), isRestored),
                         node.clock()));
@@ -343,11 +388,15 @@ final class SimulatedTerm {
         private void expect(Text text) {
             version = Math.max(version, text.stamp().version());
             expected = text.stamp();
+            read = text;
         }
 
         private Optional<JobRecord> latestOf(Text text) {
-            JobRecord own = node.remembered.get(job);
-            return sim.judge.read(job, text).map(stored -> own != null && own.term() == stored.term() ? own : stored);
+            JobRecord own = job.isListed ? node.remembered.remove(job) : node.remembered.get(job);
+            return sim.judge
+                    .read(job, text)
+                    .map(stored -> own != null && own.term() == stored.term() ? own : stored)
+                    .map(stored -> job.isListed ? list.resumePoint.resumed(stored, false, node.clock()) : stored);
         }
 
         private Optional<JobRecord> told() {
@@ -374,7 +423,11 @@ final class SimulatedTerm {
                 node.after(sim.between(0, 5), this::written);
                 return;
             }
-            store(write, expected, new Text(write.record(), Stamp.above(version, token, "id")));
+            store(
+                    write,
+                    expected,
+                    new Text(
+                            write.record(), Stamp.above(version, token, "id"), isReader() ? list.mark : ListMark.NONE));
         }
 
         private void store(JobAction.Write write, Stamp before, Text text) {
@@ -476,6 +529,9 @@ final class SimulatedTerm {
                 sim.judge.ends(job, run, outcome, SimulatedTerm.this);
                 run = null;
                 endedAt = sim.now;
+                if (isReader() && outcome == Outcome.SUCCEEDED && !hasEnded()) {
+                    list.read(this);
+                }
                 on(() -> machine.ended(outcome, "", node.clock()));
                 finishIfIdle();
             });

@@ -1,11 +1,14 @@
 package dev.highlander.postgres.internal.session;
 
 import dev.highlander.internal.crypto.Sha256;
+import dev.highlander.internal.shared.BatchedWrites.Change;
 import dev.highlander.postgres.internal.session.Query.Source;
 import dev.highlander.postgres.internal.text.TextDelta;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -106,13 +109,31 @@ public record TextRows(
         return write(sql, TextDelta.between(expected, text), namespace, id, Sha256.of(expected), parameter);
     }
 
+    /** Makes the changes whose texts are as expected, and returns whether all were. A join might scan the whole namespace. */
+    public boolean replaceAll(List<Change> changes) throws SQLException {
+        String ofRow = "(case id" + " when ?::uuid then ?::text".repeat(changes.size()) + " end)";
+        String sql = "update " + table + " set " + column + " = " + TextDelta.applySql(ofRow, column)
+                + " where namespace = ? and id = any (?::uuid[]) and " + TextDelta.sha256Sql(column) + " = " + ofRow;
+        List<Object> parameters = new ArrayList<>();
+        changes.forEach(
+                each -> Collections.addAll(parameters, each.id(), TextDelta.between(each.expected(), each.text())));
+        Collections.addAll(
+                parameters, namespace, array(changes.stream().map(Change::id).toList()));
+        changes.forEach(each -> Collections.addAll(parameters, each.id(), Sha256.of(each.expected())));
+        return update(sql, parameters.toArray()) == changes.size();
+    }
+
     private String upsert() {
         return "insert into " + table + " as known (namespace, id, " + column + ") values (?, ?::uuid, ?)"
                 + " on conflict (namespace, id) do update set " + column + " = excluded." + column;
     }
 
     private boolean write(String sql, Object... parameters) throws SQLException {
+        return update(sql, parameters) > 0;
+    }
+
+    private long update(String sql, Object... parameters) throws SQLException {
         String limited = isDurable ? Query.durable(lockMillis, sql) : Query.atOnce(lockMillis, sql);
-        return Query.update(connection, limited, parameters) > 0;
+        return Query.update(connection, limited, parameters);
     }
 }

@@ -60,6 +60,22 @@ class JobsInTheActuatorTest {
     }
 
     @Test
+    void the_endpoint_sums_up_listed_jobs_and_finds_one_by_its_name() {
+        application.run(context -> {
+            HighlanderEndpoint endpoint = context.getBean(HighlanderEndpoint.class);
+            context.getBean(Highlander.class).schedule(JobSpec.listing("reports", Duration.ofMillis(100), jobs -> {
+                jobs.add("acme", () -> TOMORROW, run -> {});
+                jobs.add("wrong", "never", "UTC", run -> {});
+            }));
+
+            await().atMost(TIMEOUT)
+                    .until(() -> job(endpoint).list(), new JobReport.ListReport(2, 0, 1, 0, List.of("wrong"))::equals);
+            await().atMost(TIMEOUT).until(() -> endpoint.job("reports", "acme") != null);
+            assertThat(endpoint.job("reports", "nobody")).isNull();
+        });
+    }
+
+    @Test
     void the_endpoint_runs_a_job_now_and_shows_the_run() {
         application.run(context -> {
             HighlanderEndpoint endpoint = context.getBean(HighlanderEndpoint.class);

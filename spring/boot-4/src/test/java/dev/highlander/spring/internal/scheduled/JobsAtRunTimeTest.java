@@ -6,14 +6,10 @@ import static org.awaitility.Awaitility.await;
 import dev.highlander.Highlander;
 import dev.highlander.Singleton;
 import dev.highlander.State;
-import dev.highlander.guide.TenantReports;
 import dev.highlander.job.JobSpec;
 import dev.highlander.job.Schedule;
 import dev.highlander.spring.Fakes;
 import dev.highlander.supervisor.ChildSpec;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -125,22 +121,14 @@ class JobsAtRunTimeTest extends ScheduledFixture {
     }
 
     @Test
-    void the_recipe_is_what_the_page_shows() throws IOException {
-        String program = Files.readString(Path.of("../boot-4/src/test/java/dev/highlander/guide/TenantReports.java"))
-                .replaceFirst("^package .*;\n\n", "");
-
-        assertThat(Files.readString(Path.of("../../docs/recipes.md"))).contains("```java\n" + program + "```");
-    }
-
-    @Test
-    void the_recipe_follows_its_table() {
+    void a_program_with_one_key_for_each_row_follows_its_table() {
         DataSource source = new DriverManagerDataSource("jdbc:h2:mem:tenants;DB_CLOSE_DELAY=-1");
         JdbcTemplate database = new JdbcTemplate(source);
         database.execute("create table report_schedule (tenant text, cron text)");
-        application(TenantReports.class)
+        application(KeyForEachRow.class)
                 .withBean(JdbcTemplate.class, () -> database)
                 .run(context -> {
-                    TenantReports reports = context.getBean(TenantReports.class);
+                    KeyForEachRow reports = context.getBean(KeyForEachRow.class);
                     database.execute(
                             "insert into report_schedule values ('a', '0 1 * * *'), ('b', '0 2 * * *'), ('c', '0 3 * * *')");
                     reports.follow();

@@ -63,7 +63,8 @@ public final class EndpointPage implements AutoCloseable {
             case "page", "page/", "page/index.html" ->
                 Optional.of(response(Document.part(Optional.ofNullable(name), csrfHeader())));
             case "page/api/state" ->
-                Optional.of(response(page.state(Optional.ofNullable(name)).join()));
+                Optional.of(response(page.state(Optional.ofNullable(name), Optional.ofNullable(job))
+                        .join()));
             case "page/api/output" -> Optional.of(response(page.output(name, job)));
             default -> Optional.empty();
         };

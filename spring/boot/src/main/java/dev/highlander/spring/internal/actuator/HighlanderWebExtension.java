@@ -43,7 +43,7 @@ public final class HighlanderWebExtension {
         return singleton(key, new String[0], name, null);
     }
 
-    /** A singleton's key comes before a path of the page. {@code name} and {@code job} are for the page. */
+    /** A singleton's key comes before a path of the page. {@code name} is for the page, and {@code job} for both. */
     @ReadOperation
     public WebEndpointResponse<Object> singleton(
             @Selector String key,
@@ -51,9 +51,9 @@ public final class HighlanderWebExtension {
             @Nullable String name,
             @Nullable String job) {
         String path = joined(key, rest);
-        List<SingletonReport> reports = endpoint.singleton(path);
-        return reports != null
-                ? new WebEndpointResponse<>(reports)
+        Object report = job == null ? endpoint.singleton(path) : endpoint.job(path, job);
+        return report != null
+                ? new WebEndpointResponse<>(report)
                 : page.read(path, name, job)
                         .orElseGet(() -> new WebEndpointResponse<>(WebEndpointResponse.STATUS_NOT_FOUND));
     }

@@ -117,7 +117,8 @@ final class SingletonProblems {
     static SetupException badParameters(String origin) {
         return new SetupException(
                 origin + " is a @ClusterSingleton with parameters that Highlander can't supply.",
-                "Give it no parameters, or a single dev.highlander.Term. A @Scheduled method may take a dev.highlander.job.Run instead.");
+                "Give it no parameters, or a single dev.highlander.Term."
+                        + " A @Scheduled method may take a dev.highlander.job.Run or JobList instead.");
     }
 
     static SetupException notLockedByShedLock(String origin) {

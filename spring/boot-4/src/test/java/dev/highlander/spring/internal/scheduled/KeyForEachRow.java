@@ -1,4 +1,4 @@
-package dev.highlander.guide;
+package dev.highlander.spring.internal.scheduled;
 
 import dev.highlander.Highlander;
 import dev.highlander.Receipt.Outcome;
@@ -14,10 +14,9 @@ import java.util.Map;
 import java.util.Set;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.scheduling.annotation.Scheduled;
-import org.springframework.stereotype.Component;
 
-@Component
-public class TenantReports {
+/** Schedules one key for each row, as applications do that follow the manual of 0.15. */
+class KeyForEachRow {
     private static final System.Logger LOG = System.getLogger("reports");
 
     private record Row(String tenant, String cron) {}
@@ -27,7 +26,7 @@ public class TenantReports {
     private final Map<Row, Singleton> open = new HashMap<>();
     private final Set<String> removed = new HashSet<>();
 
-    TenantReports(Highlander highlander, JdbcTemplate database) {
+    KeyForEachRow(Highlander highlander, JdbcTemplate database) {
         this.highlander = highlander;
         this.database = database;
     }
