@@ -125,7 +125,7 @@ final class CostNode implements AutoCloseable {
 
     /** Does what a browser with an open page does each second. */
     void viewPage() {
-        page.ifPresent(open -> open.state(Optional.empty()).join());
+        page.ifPresent(open -> open.state(Optional.empty(), Optional.empty()).join());
     }
 
     /** The round trips on the busiest connection, from {@code tick} until this node has begun its last run for it. */
