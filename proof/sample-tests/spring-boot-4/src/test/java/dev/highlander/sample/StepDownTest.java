@@ -69,6 +69,8 @@ class StepDownTest {
         assertThat(http("POST", "/actuator/highlander/no-such", "{\"standAside\":\"1h\"}"))
                 .startsWith("400 ");
         assertThat(http("GET", "/actuator/highlander/no-such", "")).startsWith("404 ");
+        assertThat(http("GET", "/actuator/highlander/mail-relay?job=no-such", ""))
+                .startsWith("404 ");
     }
 
     @Test

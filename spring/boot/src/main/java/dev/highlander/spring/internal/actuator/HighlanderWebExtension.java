@@ -39,8 +39,8 @@ public final class HighlanderWebExtension {
     }
 
     @ReadOperation
-    public WebEndpointResponse<Object> singleton(@Selector String key, @Nullable String name) {
-        return singleton(key, new String[0], name, null);
+    public WebEndpointResponse<Object> singleton(@Selector String key, @Nullable String name, @Nullable String job) {
+        return singleton(key, new String[0], name, job);
     }
 
     /** A singleton's key comes before a path of the page. {@code name} is for the page, and {@code job} for both. */
