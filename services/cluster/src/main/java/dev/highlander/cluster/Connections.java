@@ -304,6 +304,11 @@ final class Connections extends TCP {
     @Override
     protected void handleDisconnect() {
         awaitSent();
+        synchronized (waiting) {
+            // A sender would otherwise connect to a frozen member again, and block the last message of JGroups' own
+            // stop.
+            waiting.values().forEach(Queue::clear);
+        }
         Util.close(port);
         srv.forAllConnections((to, connection) -> close(connection));
         super.handleDisconnect();
