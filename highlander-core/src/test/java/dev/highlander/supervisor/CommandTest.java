@@ -101,7 +101,7 @@ class CommandTest {
         ProcessHandle descendant = process(read(ready));
         child.stop(StopReason.SHUTDOWN, Long.MAX_VALUE);
         end();
-        assertThat(descendant.isAlive()).isFalse();
+        assertThat(runs(descendant)).isFalse();
     }
 
     @Test
@@ -114,11 +114,16 @@ class CommandTest {
         ProcessHandle descendant = process(pids[1]);
         child.stop(StopReason.LOST, Long.MAX_VALUE);
         shell.onExit().get(120, SECONDS);
-        assertThat(descendant.isAlive()).isTrue();
+        assertThat(runs(descendant)).isTrue();
         assertThat(child.ended().toCompletableFuture()).isNotDone();
         child.kill(StopReason.LOST);
         assertThat(end()).isEqualTo(Exit.stopped().withStatus(143));
-        assertThat(descendant.isAlive()).isFalse();
+        assertThat(runs(descendant)).isFalse();
+    }
+
+    /** An orphan that has ended counts as alive until the first process reaps it, but it has no program any more. */
+    private static boolean runs(ProcessHandle process) {
+        return process.isAlive() && process.info().command().isPresent();
     }
 
     @Test
