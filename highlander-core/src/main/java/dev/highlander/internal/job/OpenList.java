@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node knows about the list of a reader, through all its terms. Only the holder has the listed jobs, and a standby has their
+ * A reader's list as one node knows it, through all the reader's terms. Only the holder has the listed jobs, and a standby has their
  * summary. Public methods may be called from any thread. The others run on the agenda of the jobs, unless they say otherwise.
  */
 public final class OpenList {

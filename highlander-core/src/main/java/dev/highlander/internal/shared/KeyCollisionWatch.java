@@ -34,7 +34,7 @@ public final class KeyCollisionWatch {
     /** By the messages of each node, because these stay the same behind a wrapper of its locks. */
     private static final Map<Messages, Identity> IDENTITIES = Collections.synchronizedMap(new WeakHashMap<>());
 
-    /** What a node has made of its settings {@code application} and {@code namespace}, wherever they came from. */
+    /** A node's effective {@code application} and {@code namespace}, wherever these settings came from. */
     public record Identity(String application, Namespace namespace) {}
 
     private final Namespace namespace;

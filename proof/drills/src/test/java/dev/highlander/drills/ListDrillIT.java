@@ -45,7 +45,7 @@ class ListDrillIT {
 
     private final List<NodeProcess> nodes = new ArrayList<>();
     private final int[] versions = new int[ROWS];
-    /** What the stored histories have said about each tick of each row. They are collected, because a history has only twenty entries. */
+    /** The stored outcome of each tick of each row. They are collected during the drill, because a history has only twenty entries. */
     private final Map<String, NavigableMap<Long, Outcome>> accounts = new HashMap<>();
 
     private Random random;

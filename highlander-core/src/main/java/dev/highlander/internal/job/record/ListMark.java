@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the record of a reader says about the jobs that it lists. It follows the content of that record, so the next holder gets its proof
+ * The part of a reader's record that describes its listed jobs. It follows the content of that record, so the next holder gets its proof
  * with the same write, and a standby gets a summary without reading thousands of records.
  *
  * @param doubtedTerm the token of the latest term whose writes may be missing, or zero

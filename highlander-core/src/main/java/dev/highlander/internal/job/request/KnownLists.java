@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What the stored records say about readers and the jobs that they list.
+ * The readers and their listed jobs, as the stored records describe them.
  *
  * @param listed the ids of the records of the jobs that are in a list
  * @param marks the mark of each reader, by the normal form of its key

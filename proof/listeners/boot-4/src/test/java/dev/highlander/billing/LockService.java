@@ -7,7 +7,7 @@ import dev.highlander.embedded.RedisServer;
 import java.util.Optional;
 import java.util.function.IntFunction;
 
-/** Where the drill keeps the locks. */
+/** The service in which the drill keeps the locks. */
 enum LockService {
     DATABASE,
     REDIS,
