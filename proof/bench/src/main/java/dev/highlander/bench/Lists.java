@@ -176,10 +176,11 @@ final class Lists {
 
     /** A session reports its counts at its end at the latest, so this waits until the others are gone. */
     private static long transactionsIn(PostgresServer server, String database)
-            throws SQLException, InterruptedException {
+            throws SQLException, InterruptedException, TimeoutException {
+        Instant deadline = Instant.now().plusSeconds(30);
         try (Connection connection = server.connect("postgres");
                 Statement statement = connection.createStatement()) {
-            while (true) {
+            while (Instant.now().isBefore(deadline)) {
                 try (ResultSet rows = statement.executeQuery(
                         "select xact_commit + xact_rollback from pg_stat_database where datname = '" + database
                                 + "' and numbackends = 0")) {
@@ -190,5 +191,6 @@ final class Lists {
                 Thread.sleep(100);
             }
         }
+        throw new TimeoutException("A session of the database " + database + " has not ended.");
     }
 }
