@@ -305,8 +305,7 @@ final class Connections extends TCP {
     protected void handleDisconnect() {
         awaitSent();
         synchronized (waiting) {
-            // A sender would otherwise connect to a frozen member again, and block the last message of JGroups' own
-            // stop.
+            // A sender would otherwise reconnect to a frozen member, and block JGroups' last message.
             waiting.values().forEach(Queue::clear);
         }
         Util.close(port);

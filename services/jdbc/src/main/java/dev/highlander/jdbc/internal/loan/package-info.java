@@ -19,9 +19,8 @@
  * the fetch size says that it needs the next batch of rows.
  *
  * <p>A handler's statements always run on its own thread. With HikariCP, it gets the pool's own connections unless the fence covers them.
- * Its {@code getConnection} is detached like a task's. With
- * DBCP, c3p0 and Tomcat's pools, the connection is also a proxy, whose own calls follow its {@code Route}. A hook or a wrapping
- * driver keeps all these calls on the handler's thread.
+ * Its {@code getConnection} is detached like a task's. With DBCP, c3p0 and Tomcat's pools, the connection is also a proxy, whose own calls
+ * follow its {@code Route}. A hook or a wrapping driver keeps all these calls on the handler's thread.
  *
  * <p>MariaDB's driver aborts by sending {@code KILL}, which could hit another session on a new primary. So if its socket is not known, that
  * abort is omitted after a failover: a detached call still fails, and its connection leaves the pool when the driver gives up.
