@@ -155,12 +155,13 @@ final class JobFileReader {
     }
 
     private void defaults(Yaml value) {
-        if (value instanceof Yaml.Pairs mapping) {
-            defaults = new Section(mapping, defaults, errors);
-        } else if (!(value instanceof Yaml.Text text && text.isMissing())) {
-            errors.add(
-                    value.line(),
-                    "defaults is not a mapping. Write KEY: VALUE below it, with a space after the colon.");
+        switch (value) {
+            case Yaml.Pairs mapping -> defaults = new Section(mapping, defaults, errors);
+            case Yaml.Text text when text.isMissing() -> {}
+            case Yaml.Text _, Yaml.Items _ ->
+                errors.add(
+                        value.line(),
+                        "defaults is not a mapping. Write KEY: VALUE below it, with a space after the colon.");
         }
         for (Setting<?> setting : Setting.WITHOUT_DEFAULT) {
             if (defaults.has(setting)) {

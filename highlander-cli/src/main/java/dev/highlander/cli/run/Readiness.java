@@ -50,9 +50,11 @@ final class Readiness {
 
     private boolean isReady(CompletableFuture<Boolean> ready) {
         try {
-            return when instanceof ReadyWhen.Port port
-                    ? accepts(port)
-                    : when instanceof ReadyWhen.Check check && succeeds(check, ready);
+            return switch (when) {
+                case ReadyWhen.Port port -> accepts(port);
+                case ReadyWhen.Check check -> succeeds(check, ready);
+                case ReadyWhen.Line _ -> false;
+            };
         } catch (IOException e) {
             LOG.log(Level.DEBUG, "Not ready yet.", e);
             return false;

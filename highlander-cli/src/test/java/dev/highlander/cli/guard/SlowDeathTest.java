@@ -63,7 +63,7 @@ class SlowDeathTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void so_does_the_guard_that_listens(boolean named) {
-        TreeKiller.rehearse();
+        TreeKiller.rehearse(nobody -> TreeKiller.kill(nobody, List.of()));
         OptionalLong pid = named ? OptionalLong.of(command.pid()) : OptionalLong.empty();
 
         TreeKiller.kill(new KillTarget(cookie, pid, null, "", false, OptionalLong.empty()), List.of());

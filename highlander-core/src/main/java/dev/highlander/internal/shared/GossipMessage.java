@@ -22,11 +22,11 @@ public sealed interface GossipMessage {
     record Copy(SharedRecord record) implements GossipMessage {}
 
     static String write(GossipMessage message) {
-        if (message instanceof Digest digest) {
-            return MessageCodec.message("digest", digest.sender, MessageCodec.word(digest.purpose), digest.hash);
-        }
-        SharedRecord record = ((Copy) message).record;
-        return MessageCodec.message("copy", record.name(), record.text());
+        return switch (message) {
+            case Digest digest ->
+                MessageCodec.message("digest", digest.sender, MessageCodec.word(digest.purpose), digest.hash);
+            case Copy copy -> MessageCodec.message("copy", copy.record.name(), copy.record.text());
+        };
     }
 
     /** Reads the messages of a text. Ignores unknown and invalid ones. */
