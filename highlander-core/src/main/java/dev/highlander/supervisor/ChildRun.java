@@ -464,7 +464,7 @@ public final class ChildRun {
     public boolean owns(Thread thread) {
         try {
             boolean owns = isStarting(thread);
-            for (Child one : present()) { // no lambda: linking it would delay a handover
+            for (Child one : present()) {
                 owns = owns || one.owns(thread);
             }
             return owns;

@@ -163,7 +163,6 @@ public final class AbortedSessions {
         }
     }
 
-    /** Uses no lambda, because linking it would delay a handover. */
     private synchronized List<Entry> unawaited(Key key) {
         List<Entry> found = new ArrayList<>();
         for (Entry each : entries) {

@@ -66,7 +66,7 @@ final class DeathCheck extends Protocol {
             return up_prot.up(event);
         }
         Collection<Address> suspects = event.getArg();
-        for (Address suspect : suspects) { // No lambda: linking one would delay the takeover.
+        for (Address suspect : suspects) {
             check(suspect);
         }
         return null;
