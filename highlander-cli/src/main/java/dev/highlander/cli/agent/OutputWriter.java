@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -46,7 +47,7 @@ final class OutputWriter {
     private final Map<Key, Optional<OutputEnd>> changed = new LinkedHashMap<>();
 
     @GuardedBy("this")
-    private final Map<Key, CompletableFuture<Void>> flushes = new LinkedHashMap<>();
+    private final SequencedMap<Key, CompletableFuture<Void>> flushes = new LinkedHashMap<>();
 
     @GuardedBy("this")
     private List<Key> retained = List.of();
@@ -162,7 +163,7 @@ final class OutputWriter {
                 if (flushes.isEmpty()) {
                     return;
                 }
-                key = flushes.keySet().iterator().next();
+                key = flushes.firstEntry().getKey();
                 done = Objects.requireNonNull(flushes.remove(key));
             }
             try {

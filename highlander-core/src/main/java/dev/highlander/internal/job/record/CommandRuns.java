@@ -90,8 +90,8 @@ public final class CommandRuns {
         change(term, found -> {
             JobRecord record = entered(found, term);
             List<RunRecord> history = new ArrayList<>(record.history());
-            if (!history.isEmpty() && history.get(0).detail().equals(skip.detail())) {
-                history.set(0, Entries.joined(history.get(0), skip));
+            if (!history.isEmpty() && history.getFirst().detail().equals(skip.detail())) {
+                history.set(0, Entries.joined(history.getFirst(), skip));
             } else {
                 history = record.with(skip).history();
             }

@@ -6,7 +6,8 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.function.DoubleSupplier;
 import java.util.function.Predicate;
@@ -25,13 +26,13 @@ final class TrySchedule {
     private final DoubleSupplier random;
     private final Set<LockId> tryNow = new LinkedHashSet<>();
     private long pollAt;
-    private final Set<LockId> freedSoon = new LinkedHashSet<>();
+    private final SequencedSet<LockId> freedSoon = new LinkedHashSet<>();
     private long lookAt = Long.MAX_VALUE;
     private long nextLook;
     /** Whether all locks in {@code freedSoon} were queued for a try since the last {@code look}. */
     private boolean triedAll;
     /** The time until which each lock is left to a holder that takes it back, the earliest first. */
-    private final Map<LockId, Long> leftUntil = new LinkedHashMap<>();
+    private final SequencedMap<LockId, Long> leftUntil = new LinkedHashMap<>();
 
     /** {@code random} gives numbers in [0, 1). */
     TrySchedule(Lease lease, DoubleSupplier random) {
@@ -83,9 +84,7 @@ final class TrySchedule {
     }
 
     private long firstLeftUntil() {
-        return leftUntil.isEmpty()
-                ? Long.MAX_VALUE
-                : leftUntil.values().iterator().next();
+        return leftUntil.isEmpty() ? Long.MAX_VALUE : leftUntil.firstEntry().getValue();
     }
 
     void notSoon(LockId lock) {
@@ -119,7 +118,7 @@ final class TrySchedule {
             pollAt = now + pollInterval(wanted.size());
         }
         while (now >= firstLeftUntil()) {
-            LockId lock = leftUntil.keySet().iterator().next();
+            LockId lock = leftUntil.firstEntry().getKey();
             stopLeaving(lock);
             tryNow.add(lock);
         }
@@ -142,8 +141,7 @@ final class TrySchedule {
         if (freedSoon.isEmpty() || nextLook > Intervals.poll(lease)) {
             noneSoon();
         } else {
-            LockId next = freedSoon.iterator().next();
-            freedSoon.remove(next);
+            LockId next = freedSoon.removeFirst();
             freedSoon.add(next); // this lock goes to the end, because others may become free before it
             tryNow.add(next);
             triedAll = false;
