@@ -282,11 +282,13 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
         awaitUninterruptibly(() -> {
             container.stop(false); // repeated, because it may restart itself after a failed authentication
             endLateCommits();
-            if (isHandlerAtWork()) {
-                lastWork.set(System.nanoTime());
-            }
             if (isKeyLost(deadline) && deadline.timeLeft().isNegative()) {
                 skipped.reportKnown(); // now, because a halt may follow
+            }
+            // Even after the deadline, because the cut-off may follow a moment later, and then gives time to correct a commit.
+            if (isHandlerAtWork()) {
+                lastWork.set(System.nanoTime());
+                return haveConsumersEnded();
             }
             Duration waited = Duration.ofNanos(System.nanoTime() - lastWork.get());
             boolean isOverdue = waited.compareTo(commitTimeout(deadline)) > 0 && !awaitsCorrection(deadline);
