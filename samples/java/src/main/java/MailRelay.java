@@ -2,7 +2,7 @@ import dev.highlander.Highlander;
 import dev.highlander.Term;
 
 public class MailRelay {
-    public static void main(String[] args) throws InterruptedException {
+    static void main() throws InterruptedException {
         try (Highlander highlander = Highlander.connect(System.getenv("DATABASE_URL"))) {
             highlander.run("mail-relay", MailRelay::relay).await();
         }

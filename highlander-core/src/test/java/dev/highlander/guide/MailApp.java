@@ -6,7 +6,7 @@ import dev.highlander.supervisor.Supervisor;
 import dev.highlander.supervisor.SupervisorSpec;
 
 public class MailApp {
-    public static void main(String[] args) throws InterruptedException {
+    static void main() throws InterruptedException {
         try (Highlander highlander = Highlander.connect("file:"); // across machines: the URL of a database
                 Supervisor app = children(highlander).start()) {
             app.ended().toCompletableFuture().join();

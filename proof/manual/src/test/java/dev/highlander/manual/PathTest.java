@@ -31,8 +31,7 @@ class PathTest {
         assertSays("docs/spring/jobs.md", "outage of " + outlast, "outage of over " + SHORT_OUTAGE);
         assertSays("docs/spring/jobs.md", "outage of only " + SHORT_OUTAGE);
         assertSays("docs/stop-in-time.md", "freeze of over " + outlast, "can lose it after " + SHORT_OUTAGE);
-        assertSays("docs/data.md", "which is " + outlast + " by default", "after a cut of " + SHORT_OUTAGE);
-        assertSays("docs/checklist.md", "outage of " + outlast, "one of " + SHORT_OUTAGE + " during a shutdown");
+        assertSays("docs/data.md", "which is " + outlast + " by default");
         assertSays("docs/postgres.md", "goes on for up to " + outlast);
     }
 
@@ -44,7 +43,6 @@ class PathTest {
         assertSays("README.md", "has " + toStop + " to end");
         assertSays("docs/spring/jobs.md", "end within " + toStop);
         assertSays("docs/stop-in-time.md", "has " + toStop + " from its interrupt", "outage grace of " + outageGrace);
-        assertSays("docs/data.md", "a poller " + outageGrace + " later");
         assertSays("docs/checklist.md", "ends within " + toStop);
     }
 

@@ -27,7 +27,7 @@ public class OutboxRelay {
     }
 
     /** The argument is a URL such as jdbc:postgresql://db.example/app?user=app */
-    public static void main(String[] args) throws InterruptedException {
+    static void main(String[] args) throws InterruptedException {
         PGSimpleDataSource database = new PGSimpleDataSource();
         database.setUrl(args[0]);
         database.setConnectTimeout(2); // a task has 3 s to end after its key is lost
