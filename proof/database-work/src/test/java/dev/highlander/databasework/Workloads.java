@@ -87,12 +87,12 @@ final class Workloads {
         transaction = application.getBean(TransactionTemplate.class);
     }
 
-    /** Each item of these borrows a connection. */
+    /** Each item of these borrows a connection. Their rounds are short, because the median needs many turns on a noisy machine. */
     List<Workload> brief() {
         return List.of(
-                repeated("a query", 200, this::query),
-                repeated("an autocommit write", 200, this::write),
-                repeated("a JPA transaction", 50, this::update));
+                repeated("a query", 20, this::query),
+                repeated("an autocommit write", 20, this::write),
+                repeated("a JPA transaction", 10, this::update));
     }
 
     List<Workload> all() {
@@ -118,7 +118,7 @@ final class Workloads {
     }
 
     static Workload roundTrips(Statement ofMySql) {
-        return repeated("a round trip", 200, _ -> {
+        return repeated("a round trip", 20, _ -> {
             try {
                 ofMySql.execute("do 0");
             } catch (SQLException e) {
