@@ -19,7 +19,7 @@ import dev.highlander.lock.Namespace;
 import dev.highlander.lock.Node;
 import dev.highlander.postgres.PostgresLocks;
 import dev.highlander.postgres.internal.protocol.LockId;
-import dev.highlander.postgres.internal.session.Channels;
+import dev.highlander.postgres.internal.schema.Channels;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

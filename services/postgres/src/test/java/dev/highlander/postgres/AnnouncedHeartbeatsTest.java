@@ -7,7 +7,7 @@ import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;
 import dev.highlander.postgres.internal.protocol.LockId;
 import dev.highlander.postgres.internal.protocol.PostgresProtocol;
-import dev.highlander.postgres.internal.session.Channels;
+import dev.highlander.postgres.internal.schema.Channels;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -20,6 +20,7 @@ class ArchitectureTest {
     private static final String TOP = "dev.highlander.postgres";
     private static final String PROTOCOL = TOP + ".internal.protocol";
     private static final String URL = TOP + ".internal.url";
+    private static final String SCHEMA = TOP + ".internal.schema";
     private static final String SESSION = TOP + ".internal.session";
     private static final String JOB = TOP + ".internal.job";
     private static final String PROVIDER = TOP + ".internal.provider";
@@ -40,8 +41,9 @@ class ArchitectureTest {
 
     @Test
     void each_package_knows_only_the_packages_below_it() {
-        refuse(PROTOCOL, URL, SESSION, JOB, PROVIDER);
+        refuse(PROTOCOL, URL, SCHEMA, SESSION, JOB, PROVIDER);
         refuse(URL, SESSION, JOB, PROVIDER);
+        refuse(SCHEMA, SESSION, JOB, PROVIDER);
         refuse(SESSION, JOB, PROVIDER);
         refuse(JOB, PROVIDER);
         refuse(TOP, PROVIDER);
@@ -64,7 +66,7 @@ class ArchitectureTest {
     void internal_packages_use_only_values_and_the_socket_factory_of_the_public_types() {
         noClasses()
                 .that()
-                .resideInAnyPackage(PROTOCOL, URL, SESSION, JOB)
+                .resideInAnyPackage(PROTOCOL, URL, SCHEMA, SESSION, JOB)
                 .should()
                 .dependOnClassesThat(resideInAPackage(TOP)
                         .and(DescribedPredicate.not(belongToAnyOf(LedgerTerm.class, WakeableSocketFactory.class))))

@@ -12,7 +12,7 @@ import dev.highlander.postgres.internal.protocol.LockId;
 import dev.highlander.postgres.internal.protocol.PostgresProtocol;
 import dev.highlander.postgres.internal.protocol.Presence;
 import dev.highlander.postgres.internal.protocol.Presence.Standing;
-import dev.highlander.postgres.internal.session.Channels;
+import dev.highlander.postgres.internal.schema.Channels;
 import dev.highlander.postgres.internal.session.Query;
 import dev.highlander.postgres.internal.session.SessionConnection;
 import dev.highlander.supervisor.ChildSpec;

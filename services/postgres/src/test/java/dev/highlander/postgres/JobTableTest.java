@@ -25,7 +25,7 @@ import dev.highlander.lock.Locks;
 import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.lock.Namespace;
 import dev.highlander.lock.Node;
-import dev.highlander.postgres.internal.session.LedgerTable;
+import dev.highlander.postgres.internal.schema.LedgerTable;
 import dev.highlander.postgres.internal.session.PoolRights;
 import dev.highlander.postgres.internal.session.SideTables;
 import dev.highlander.spi.Access;

@@ -15,7 +15,7 @@ import dev.highlander.lock.Namespace;
 import dev.highlander.lock.Node;
 import dev.highlander.lock.Subscription;
 import dev.highlander.postgres.internal.protocol.LockId;
-import dev.highlander.postgres.internal.session.Channels;
+import dev.highlander.postgres.internal.schema.Channels;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;

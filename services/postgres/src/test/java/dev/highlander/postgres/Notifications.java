@@ -2,7 +2,7 @@ package dev.highlander.postgres;
 
 import static org.awaitility.Awaitility.await;
 
-import dev.highlander.postgres.internal.session.Channels;
+import dev.highlander.postgres.internal.schema.Channels;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;

@@ -1,7 +1,7 @@
 package dev.highlander.postgres;
 
 import dev.highlander.lock.Namespace;
-import dev.highlander.postgres.internal.session.LedgerTable;
+import dev.highlander.postgres.internal.schema.LedgerTable;
 import dev.highlander.postgres.internal.session.Query;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.embedded.Pgpool;
 import dev.highlander.lock.Key;
-import dev.highlander.postgres.internal.session.Channels;
+import dev.highlander.postgres.internal.schema.Channels;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -17,7 +17,7 @@ import dev.highlander.postgres.LedgerTerm.Outcome;
 import dev.highlander.postgres.Nodes.Running;
 import dev.highlander.postgres.PostgresRuns.Run;
 import dev.highlander.postgres.internal.protocol.LockId;
-import dev.highlander.postgres.internal.session.LedgerTable;
+import dev.highlander.postgres.internal.schema.LedgerTable;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;

@@ -11,7 +11,7 @@ import dev.highlander.lock.Namespace;
 import dev.highlander.postgres.internal.protocol.LockId;
 import dev.highlander.postgres.internal.protocol.Message;
 import dev.highlander.postgres.internal.protocol.Presence;
-import dev.highlander.postgres.internal.session.LedgerTable;
+import dev.highlander.postgres.internal.schema.LedgerTable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;

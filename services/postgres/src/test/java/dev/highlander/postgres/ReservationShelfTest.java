@@ -13,7 +13,7 @@ import dev.highlander.lock.LocksUnavailableException;
 import dev.highlander.lock.Namespace;
 import dev.highlander.lock.Node;
 import dev.highlander.postgres.internal.protocol.LockId;
-import dev.highlander.postgres.internal.session.Channels;
+import dev.highlander.postgres.internal.schema.Channels;
 import dev.highlander.postgres.internal.session.Query;
 import dev.highlander.postgres.internal.session.SideTables;
 import java.lang.reflect.InvocationTargetException;

@@ -12,7 +12,7 @@ import dev.highlander.internal.reservation.Reservation;
 import dev.highlander.job.Schedule;
 import dev.highlander.lock.Key;
 import dev.highlander.postgres.internal.protocol.LockId;
-import dev.highlander.postgres.internal.session.Channels;
+import dev.highlander.postgres.internal.schema.Channels;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.Callable;

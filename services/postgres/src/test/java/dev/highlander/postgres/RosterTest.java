@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.KeyDirectory;
 import dev.highlander.lock.KeyDirectory.Roster;
-import dev.highlander.postgres.internal.session.Channels;
+import dev.highlander.postgres.internal.schema.Channels;
 import dev.highlander.postgres.internal.session.Query;
 import dev.highlander.postgres.internal.text.DatabaseEncoding;
 import java.sql.Connection;

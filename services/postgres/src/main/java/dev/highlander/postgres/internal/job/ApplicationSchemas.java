@@ -1,6 +1,6 @@
 package dev.highlander.postgres.internal.job;
 
-import dev.highlander.postgres.internal.session.LedgerTable;
+import dev.highlander.postgres.internal.schema.LedgerTable;
 import dev.highlander.postgres.internal.session.PoolRights;
 import dev.highlander.postgres.internal.session.Problems;
 import dev.highlander.postgres.internal.session.Query;

@@ -2,7 +2,7 @@ package dev.highlander.postgres.internal.job;
 
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Namespace;
-import dev.highlander.postgres.internal.session.Channels;
+import dev.highlander.postgres.internal.schema.Channels;
 import dev.highlander.postgres.internal.session.Migrations;
 import dev.highlander.postgres.internal.session.PoolRights;
 import dev.highlander.postgres.internal.session.Query;

@@ -5,6 +5,7 @@ import dev.highlander.internal.shared.PostgresPrimary;
 import dev.highlander.lock.Lease;
 import dev.highlander.postgres.internal.protocol.Intervals;
 import dev.highlander.postgres.internal.protocol.ProtocolProblems;
+import dev.highlander.postgres.internal.schema.Timeline;
 import dev.highlander.postgres.internal.session.LedgerAdmission.LedgerAccess;
 import dev.highlander.postgres.internal.session.LockRequests.Places;
 import dev.highlander.postgres.internal.text.DatabaseEncoding;

@@ -4,6 +4,7 @@ import dev.highlander.internal.crypto.Sha256;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Key;
 import dev.highlander.postgres.internal.protocol.LockId;
+import dev.highlander.postgres.internal.schema.LedgerTable;
 import dev.highlander.time.Time;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -2,6 +2,8 @@ package dev.highlander.postgres.internal.session;
 
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Namespace;
+import dev.highlander.postgres.internal.schema.Channels;
+import dev.highlander.postgres.internal.schema.LedgerTable;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Map;

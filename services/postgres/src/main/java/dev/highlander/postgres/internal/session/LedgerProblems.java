@@ -4,6 +4,8 @@ import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Namespace;
 import dev.highlander.postgres.internal.protocol.Intervals;
+import dev.highlander.postgres.internal.schema.LedgerSchema;
+import dev.highlander.postgres.internal.schema.LedgerTable;
 import java.time.Duration;
 import java.util.List;
 

@@ -8,6 +8,7 @@ import dev.highlander.postgres.internal.protocol.Lineage;
 import dev.highlander.postgres.internal.protocol.LockId;
 import dev.highlander.postgres.internal.protocol.Reply;
 import dev.highlander.postgres.internal.protocol.Request;
+import dev.highlander.postgres.internal.schema.Timeline;
 import dev.highlander.postgres.internal.session.LedgerAdmission.LedgerAccess;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;

@@ -1,5 +1,8 @@
 package dev.highlander.postgres.internal.session;
 
+import dev.highlander.postgres.internal.schema.LedgerSchema;
+import dev.highlander.postgres.internal.schema.LedgerTable;
+import dev.highlander.postgres.internal.schema.Timeline;
 import dev.highlander.postgres.internal.session.LedgerAdmission.LedgerAccess;
 import java.util.stream.Collectors;
 

@@ -3,6 +3,8 @@ package dev.highlander.postgres.internal.session;
 import dev.highlander.internal.thread.Daemons;
 import dev.highlander.internal.thread.Untraced;
 import dev.highlander.lock.Condition.Problem;
+import dev.highlander.postgres.internal.schema.LedgerSchema;
+import dev.highlander.postgres.internal.schema.LedgerTable;
 import dev.highlander.postgres.internal.session.LedgerAdmission.LedgerAccess;
 import dev.highlander.time.Time;
 import java.lang.System.Logger.Level;

@@ -1,6 +1,7 @@
 package dev.highlander.postgres.internal.session;
 
 import dev.highlander.internal.shared.EmptiedSchemas;
+import dev.highlander.postgres.internal.schema.LedgerTable;
 import dev.highlander.time.Time;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -4,6 +4,7 @@ import dev.highlander.lock.Condition;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Key;
 import dev.highlander.postgres.internal.protocol.ProtocolProblems;
+import dev.highlander.postgres.internal.schema.LedgerSchema;
 import java.io.FileNotFoundException;
 import java.net.UnknownHostException;
 import java.security.GeneralSecurityException;

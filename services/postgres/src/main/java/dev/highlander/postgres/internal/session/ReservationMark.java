@@ -3,6 +3,8 @@ package dev.highlander.postgres.internal.session;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Lease;
 import dev.highlander.postgres.internal.protocol.LockId;
+import dev.highlander.postgres.internal.schema.Channels;
+import dev.highlander.postgres.internal.schema.LedgerSchema;
 import dev.highlander.postgres.internal.text.DatabaseEncoding;
 import dev.highlander.time.Time;
 import java.sql.Connection;

@@ -7,6 +7,7 @@ import dev.highlander.postgres.internal.protocol.LockId;
 import dev.highlander.postgres.internal.protocol.PostgresProtocol;
 import dev.highlander.postgres.internal.protocol.Presence;
 import dev.highlander.postgres.internal.protocol.Reply;
+import dev.highlander.postgres.internal.schema.Timeline;
 import dev.highlander.postgres.internal.session.LedgerAdmission.LedgerAccess;
 import dev.highlander.postgres.internal.text.DatabaseEncoding;
 import java.sql.Array;

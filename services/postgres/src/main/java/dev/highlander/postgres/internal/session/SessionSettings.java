@@ -4,6 +4,7 @@ import dev.highlander.lock.Lease;
 import dev.highlander.lock.Namespace;
 import dev.highlander.lock.Node;
 import dev.highlander.postgres.internal.protocol.LockId;
+import dev.highlander.postgres.internal.schema.Channels;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,6 +1,9 @@
 package dev.highlander.postgres.internal.session;
 
 import dev.highlander.lock.Namespace;
+import dev.highlander.postgres.internal.schema.Channels;
+import dev.highlander.postgres.internal.schema.LedgerSchema;
+import dev.highlander.postgres.internal.schema.LedgerTable;
 import dev.highlander.postgres.internal.session.PoolRights.Creator;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,5 +1,7 @@
 package dev.highlander.postgres.internal.session;
 
+import dev.highlander.postgres.internal.schema.Timeline;
+
 /**
  * The statements of a session. Locks are passed as three arrays of the same length ({@code classid}, {@code objid},
  * {@code objsubid}). Results refer to a lock by its 1-based index in those arrays.

@@ -11,6 +11,8 @@ import dev.highlander.postgres.Nodes;
 import dev.highlander.postgres.PostgresLocks;
 import dev.highlander.postgres.SilentProxy;
 import dev.highlander.postgres.internal.protocol.LockId;
+import dev.highlander.postgres.internal.schema.Channels;
+import dev.highlander.postgres.internal.schema.Timeline;
 import dev.highlander.postgres.internal.url.DatabaseUrlParser;
 import java.io.IOException;
 import java.sql.DriverManager;

@@ -8,6 +8,7 @@ import dev.highlander.lock.Key;
 import dev.highlander.lock.Namespace;
 import dev.highlander.postgres.Nodes;
 import dev.highlander.postgres.PostgresLocks;
+import dev.highlander.postgres.internal.schema.Timeline;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Lease;
+import dev.highlander.postgres.internal.schema.LedgerTable;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;

@@ -10,6 +10,8 @@ import dev.highlander.lock.Node;
 import dev.highlander.postgres.Nodes;
 import dev.highlander.postgres.PostgresLocks;
 import dev.highlander.postgres.internal.protocol.LockId;
+import dev.highlander.postgres.internal.schema.Channels;
+import dev.highlander.postgres.internal.schema.Timeline;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;

@@ -1,4 +1,4 @@
-package dev.highlander.postgres.internal.session;
+package dev.highlander.postgres.internal.schema;
 
 import dev.highlander.lock.Namespace;
 import java.util.regex.Pattern;

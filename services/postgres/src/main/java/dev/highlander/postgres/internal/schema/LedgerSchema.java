@@ -1,4 +1,4 @@
-package dev.highlander.postgres.internal.session;
+package dev.highlander.postgres.internal.schema;
 
 import dev.highlander.lock.Lease;
 import java.util.ArrayList;
@@ -8,10 +8,10 @@ import java.util.List;
 /** The statements that create a ledger. They do no harm if it is there already. */
 public final class LedgerSchema {
     /** The privileges that a node needs on the table. */
-    static final List<String> PRIVILEGES = List.of("SELECT", "INSERT", "UPDATE", "DELETE");
+    public static final List<String> PRIVILEGES = List.of("SELECT", "INSERT", "UPDATE", "DELETE");
 
     /** The columns in their order, each with its type as {@code format_type} prints it. */
-    static final List<String> COLUMNS = List.of(
+    public static final List<String> COLUMNS = List.of(
             "classid integer",
             "objid integer",
             "objsubid integer",
@@ -83,7 +83,7 @@ public final class LedgerSchema {
     }
 
     /** The grants that {@code role} needs to write in the ledger. */
-    static List<String> grants(LedgerTable table, String role) {
+    public static List<String> grants(LedgerTable table, String role) {
         String to = " to " + LedgerTable.quoted(role);
         return List.of(
                 "grant usage on schema " + LedgerTable.quoted(table.schema()) + to,

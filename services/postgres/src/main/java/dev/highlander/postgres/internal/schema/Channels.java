@@ -1,4 +1,4 @@
-package dev.highlander.postgres.internal.session;
+package dev.highlander.postgres.internal.schema;
 
 import dev.highlander.internal.crypto.Sha256;
 import dev.highlander.lock.Key;
@@ -40,7 +40,7 @@ public final class Channels {
     }
 
     /** The mark of a node that may use the table of records only in {@code schemas}, oldest table first. It never equals the full mark. */
-    static LockId reservationMark(Namespace namespace, List<String> schemas) {
+    public static LockId reservationMark(Namespace namespace, List<String> schemas) {
         LockId full = reservationMark(namespace);
         int hash = HexFormat.fromHexDigits(Sha256.of(String.join("\0", schemas)), 0, 8);
         return new LockId(full.classId(), full.objId() ^ (hash | 1), true);
@@ -50,7 +50,7 @@ public final class Channels {
      * The lock that every node of a namespace shares. Its second number is the lease in milliseconds, negative for a node
      * that keeps the ledger. So nodes with and without a ledger detect each other.
      */
-    static LockId leaseLock(Namespace namespace, Lease lease, boolean ledger) {
+    public static LockId leaseLock(Namespace namespace, Lease lease, boolean ledger) {
         int millis = (int) lease.length().toMillis();
         return new LockId(nodes(namespace), ledger ? -millis : millis, true);
     }

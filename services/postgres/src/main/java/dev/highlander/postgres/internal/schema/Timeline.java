@@ -1,4 +1,4 @@
-package dev.highlander.postgres.internal.session;
+package dev.highlander.postgres.internal.schema;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -35,7 +35,7 @@ public enum Timeline {
     }
 
     /** Returns an SQL expression for the timeline. The server must not be in recovery. */
-    String sql() {
+    public String sql() {
         return sql;
     }
 
@@ -45,7 +45,7 @@ public enum Timeline {
      * @throws SQLException also if this role lacks the privilege to read the timeline, because its tokens would be lower than
      *     those of other nodes
      */
-    static Timeline of(Connection connection) throws SQLException {
+    public static Timeline of(Connection connection) throws SQLException {
         SQLException forbidden = null;
         for (Timeline each : List.of(OF_LOG, OF_CONTROL_FILE)) {
             try (Statement statement = connection.createStatement()) {
