@@ -286,6 +286,9 @@
                 <include>dev/highlander/postgres/internal/session/ProtocolRunner*.class</include>
                 <include>dev/highlander/postgres/internal/session/SessionConnection*.class</include>
                 <include>dev/highlander/postgres/internal/session/PostgresSession*.class</include>
+                <include>dev/highlander/postgres/internal/session/SessionWork.class</include>
+                <include>dev/highlander/postgres/internal/session/Questions*.class</include>
+                <include>dev/highlander/postgres/internal/session/OutageLog.class</include>
                 <include>dev/highlander/postgres/PostgresLocks*.class</include>
               </includes>
               <rules>

@@ -67,7 +67,8 @@ final class DefaultUse {
             return Optional.empty();
         }
         try {
-            Optional<Problem> why = session.read(on -> look(on, table)).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            Optional<Problem> why =
+                    session.questions.read(on -> look(on, table)).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
             if (why.isEmpty()) {
                 allowed.add(table);
             }

@@ -100,7 +100,7 @@ public final class PostgresReservations implements ReservationShelf {
 
     @Override
     public Map<String, String> read(Collection<String> ids) {
-        return session.readReservations(List.copyOf(ids));
+        return session.questions.readReservations(List.copyOf(ids));
     }
 
     @Override
@@ -117,11 +117,11 @@ public final class PostgresReservations implements ReservationShelf {
         NoteBoard.check(id, text);
         Writer durable = writer;
         if (durable == null || durable.connection.awaitsFirstOpening()) {
-            return session.await((mark, on) -> mark.replace(on, id, expected, text, accepts));
+            return session.questions.await((mark, on) -> mark.replace(on, id, expected, text, accepts));
         }
         // A node that can't look for unmarked nodes must not renew. Besides, the write would hang on a server that is
         // gone.
-        session.requireConnection();
+        session.questions.requireConnection();
         return durable.connection.ask((on, again) ->
                 PostgresJobRecords.certain(durable.tables.replace(on, id, expected, text, true, accepts), again));
     }
@@ -148,7 +148,8 @@ public final class PostgresReservations implements ReservationShelf {
     }
 
     private Map<Integer, String> listUnmarkedNodes(boolean reviewsFirst) {
-        ReservationMark.Listing listing = session.await((mark, on) -> mark.listUnmarkedNodes(on, reviewsFirst));
+        ReservationMark.Listing listing =
+                session.questions.await((mark, on) -> mark.listUnmarkedNodes(on, reviewsFirst));
         if (listing.unmarked().isEmpty()) {
             agreed = listing.mark();
         }
@@ -157,7 +158,7 @@ public final class PostgresReservations implements ReservationShelf {
 
     @Override
     public Map<String, String> busySessions() {
-        List<Map.Entry<String, String>> rows = session.await((mark, on) -> Query.all(
+        List<Map.Entry<String, String>> rows = session.questions.await((mark, on) -> Query.all(
                 on,
                 PostgresPrimary.only(PostgresSessionQuery.BUSY_SESSIONS),
                 List.of(),
@@ -167,7 +168,7 @@ public final class PostgresReservations implements ReservationShelf {
 
     @Override
     public List<SilentTransaction> silentTransactions(Duration atLeast) {
-        return session.await((mark, on) -> Query.all(
+        return session.questions.await((mark, on) -> Query.all(
                 on,
                 PostgresSessionQuery.SILENT_TRANSACTIONS,
                 List.of(atLeast.toMillis()),
@@ -186,7 +187,7 @@ public final class PostgresReservations implements ReservationShelf {
 
     @Override
     public SessionQuestion.Answer askAboutSession(SessionQuestion question) {
-        return session.await((mark, on) -> session.servers.answer(question, new Asker(on)::ask));
+        return session.questions.await((mark, on) -> session.servers.answer(question, new Asker(on)::ask));
     }
 
     @Override

@@ -3,10 +3,14 @@ package dev.highlander.postgres.internal.session;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.postgres.internal.protocol.Intervals;
+import dev.highlander.spi.NoteBoard;
 import dev.highlander.time.Time;
 import java.sql.SQLException;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -134,5 +138,47 @@ final class NodeNotes {
                 .map(why -> unread && failed && !runsKeys
                         ? Problems.conditionOf(why)
                         : new Condition(Condition.Phase.READY, Optional.of(why)));
+    }
+
+    /** Lets any thread read and write the notes, by asking the session's thread. Only a node with a ledger offers notes. */
+    final class Store implements NoteBoard.Store {
+        private final Questions questions;
+        private final Runnable afterLoad;
+
+        Store(Questions questions, Runnable afterLoad) {
+            this.questions = questions;
+            this.afterLoad = afterLoad;
+        }
+
+        @Override
+        public CompletionStage<Boolean> keep(String id, String text) {
+            return questions.ask(present -> table(present).keep(id, text));
+        }
+
+        @Override
+        public CompletionStage<Boolean> replace(String id, String expected, String text) {
+            return explained(questions.ask(present -> table(present).replace(id, expected, text)));
+        }
+
+        @Override
+        public CompletionStage<Optional<Map<String, String>>> load() {
+            return explained(questions.ask(present -> {
+                try {
+                    return NodeNotes.this.load(table(present));
+                } finally {
+                    afterLoad.run();
+                }
+            }));
+        }
+
+        private LedgerNotes table(SessionConnection present) {
+            return Objects.requireNonNull(present.notes());
+        }
+
+        private <T> CompletionStage<T> explained(CompletableFuture<T> answer) {
+            return answer.exceptionally(failure -> {
+                throw questions.unavailable(failure);
+            });
+        }
     }
 }

@@ -5,7 +5,8 @@
  *
  * <p>{@code PostgresSession} is that thread. It may be stuck in a network call for any time, and safety does not depend
  * on it, because other threads watch the deadlines. When there is new work, they end its wait for notifications through
- * {@code WakeableSocket}.
+ * {@code WakeableSocket}. It decides what runs next, and {@code SessionWork} does it. Other threads put their queries into
+ * {@code Questions}.
  *
  * <p>A session goes like this:
  *
