@@ -57,6 +57,11 @@ module dev.highlander.core {
             dev.highlander.page,
             dev.highlander.postgres,
             dev.highlander.store;
+    exports dev.highlander.internal.clash to
+            dev.highlander.jdbc,
+            dev.highlander.postgres,
+            dev.highlander.spring,
+            dev.highlander.store;
     exports dev.highlander.internal.crypto to
             dev.highlander.jdbc,
             dev.highlander.kubernetes,
@@ -64,6 +69,9 @@ module dev.highlander.core {
             dev.highlander.postgres,
             dev.highlander.redis,
             dev.highlander.store;
+    exports dev.highlander.internal.database to
+            dev.highlander.jdbc,
+            dev.highlander.postgres;
     exports dev.highlander.internal.health to
             dev.highlander.micrometer,
             dev.highlander.spring;

@@ -54,6 +54,8 @@ class ArchitectureTest {
     private static final String VERDICT = "dev.highlander.internal.verdict";
     private static final String ACCESS = "dev.highlander.internal.access";
     private static final String SHARED = "dev.highlander.internal.shared";
+    private static final String CLASH = "dev.highlander.internal.clash";
+    private static final String DATABASE = "dev.highlander.internal.database";
     private static final String FILES = "dev.highlander.internal.files";
     private static final String CHILDREN = "dev.highlander.internal.supervisor";
     private static final String LIFELINE = "dev.highlander.internal.lifeline";
@@ -171,7 +173,8 @@ class ArchitectureTest {
         }
         noClasses()
                 .that()
-                .resideInAnyPackage(LOCK, LOCK_KIT, FILES, LIFELINE, SHARED, SUPERVISOR, CHILDREN, TIME, THREAD)
+                .resideInAnyPackage(
+                        LOCK, LOCK_KIT, FILES, LIFELINE, SHARED, CLASH, DATABASE, SUPERVISOR, CHILDREN, TIME, THREAD)
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage(FLOORS.toArray(String[]::new))
@@ -288,6 +291,8 @@ class ArchitectureTest {
                         REQUEST,
                         STATUS,
                         SHARED,
+                        CLASH,
+                        DATABASE,
                         FILES,
                         CHILDREN,
                         LIFELINE,
@@ -413,7 +418,7 @@ class ArchitectureTest {
                 REQUEST + ".Trouble$Kind",
                 SHARED + ".MessageCodec",
                 SHARED + ".SharedRecord",
-                SHARED + ".SilentTransaction",
+                DATABASE + ".SilentTransaction",
                 SHARED + ".Stamp",
                 LOCK + ".Messages",
                 "java.time.Instant",

@@ -3,10 +3,10 @@ package dev.highlander;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.highlander.internal.database.Moment;
+import dev.highlander.internal.database.SessionQuestion.Answer;
 import dev.highlander.internal.reservation.AbortedSessions;
 import dev.highlander.internal.reservation.Reserver;
-import dev.highlander.internal.shared.Moment;
-import dev.highlander.internal.shared.SessionQuestion.Answer;
 import dev.highlander.job.Schedule;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Lease;

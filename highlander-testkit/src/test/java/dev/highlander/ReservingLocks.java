@@ -1,8 +1,8 @@
 package dev.highlander;
 
+import dev.highlander.internal.database.SilentTransaction;
 import dev.highlander.internal.shared.LockScope;
 import dev.highlander.internal.shared.ReservationShelf;
-import dev.highlander.internal.shared.SilentTransaction;
 import dev.highlander.lock.Claimant;
 import dev.highlander.lock.Guarantee;
 import dev.highlander.lock.Key;

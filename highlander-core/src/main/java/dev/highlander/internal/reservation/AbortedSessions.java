@@ -1,7 +1,7 @@
 package dev.highlander.internal.reservation;
 
-import dev.highlander.internal.shared.Moment;
-import dev.highlander.internal.shared.SessionQuestion.Answer;
+import dev.highlander.internal.database.Moment;
+import dev.highlander.internal.database.SessionQuestion.Answer;
 import dev.highlander.lock.Key;
 import java.util.ArrayList;
 import java.util.List;

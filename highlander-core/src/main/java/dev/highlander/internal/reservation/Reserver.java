@@ -1,6 +1,6 @@
 package dev.highlander.internal.reservation;
 
-import dev.highlander.internal.shared.SessionQuestion;
+import dev.highlander.internal.database.SessionQuestion;
 import dev.highlander.lock.Subscription;
 import java.time.Duration;
 import java.util.Optional;

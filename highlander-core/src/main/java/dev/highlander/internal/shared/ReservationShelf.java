@@ -1,5 +1,7 @@
 package dev.highlander.internal.shared;
 
+import dev.highlander.internal.database.SessionQuestion;
+import dev.highlander.internal.database.SilentTransaction;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Locks;
 import java.time.Duration;

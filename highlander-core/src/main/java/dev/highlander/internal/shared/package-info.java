@@ -6,7 +6,6 @@
  *
  * <p>This package has no threads. Each {@code SharedRecord} has a {@code Stamp}, and the later stamp wins, so messages
  * may arrive twice or out of order. {@code MessageCodec} writes and reads the words of a message.
- * {@code KeyCollisionWatch} uses messages to find keys that another application claims too, and {@code KeyOwners} asks before a start.
  */
 @NullMarked
 package dev.highlander.internal.shared;

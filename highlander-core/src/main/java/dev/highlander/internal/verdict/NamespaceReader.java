@@ -1,6 +1,7 @@
 package dev.highlander.internal.verdict;
 
 import dev.highlander.internal.access.LeasedDirectory;
+import dev.highlander.internal.clash.KeyCollisionWatch;
 import dev.highlander.internal.job.RunRequestMessage;
 import dev.highlander.internal.job.record.KeyRecords;
 import dev.highlander.internal.job.request.Departures;
@@ -11,7 +12,6 @@ import dev.highlander.internal.request.LivingNodes;
 import dev.highlander.internal.request.Requester;
 import dev.highlander.internal.request.Sentences;
 import dev.highlander.internal.request.WorkReport;
-import dev.highlander.internal.shared.KeyCollisionWatch;
 import dev.highlander.internal.status.Reservations;
 import dev.highlander.internal.status.StatusReader;
 import dev.highlander.internal.verdict.Reading.Gap;

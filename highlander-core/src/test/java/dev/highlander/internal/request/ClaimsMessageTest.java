@@ -2,9 +2,9 @@ package dev.highlander.internal.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.internal.clash.KeyCollisionWatch;
 import dev.highlander.internal.request.ClaimsMessage.Claim;
 import dev.highlander.internal.request.MoveMessage.Share;
-import dev.highlander.internal.shared.KeyCollisionWatch;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Messages;

@@ -5,11 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import dev.highlander.embedded.Pgpool;
 import dev.highlander.embedded.PostgresServer;
-import dev.highlander.internal.shared.Moment;
+import dev.highlander.internal.database.Moment;
+import dev.highlander.internal.database.SessionQuestion;
+import dev.highlander.internal.database.SessionQuestion.Answer;
+import dev.highlander.internal.database.SilentTransaction;
 import dev.highlander.internal.shared.ReservationShelf;
-import dev.highlander.internal.shared.SessionQuestion;
-import dev.highlander.internal.shared.SessionQuestion.Answer;
-import dev.highlander.internal.shared.SilentTransaction;
 import dev.highlander.jdbc.internal.connection.BackendPid;
 import dev.highlander.lock.Hold;
 import dev.highlander.lock.Key;

@@ -1,6 +1,6 @@
 package dev.highlander.internal.singleton.report;
 
-import dev.highlander.internal.shared.SilentTransaction;
+import dev.highlander.internal.database.SilentTransaction;
 import dev.highlander.lock.Key;
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package dev.highlander.internal.singleton.report;
 
+import dev.highlander.internal.database.SilentTransaction;
 import dev.highlander.internal.shared.ReservationShelf;
-import dev.highlander.internal.shared.SilentTransaction;
 import dev.highlander.internal.singleton.SingletonView;
 import dev.highlander.internal.thread.WrongThread;
 import dev.highlander.lock.Key;

@@ -5,9 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.highlander.embedded.PostgresServer;
-import dev.highlander.internal.shared.Moment;
-import dev.highlander.internal.shared.SessionQuestion;
-import dev.highlander.internal.shared.SessionQuestion.Answer;
+import dev.highlander.internal.database.Moment;
+import dev.highlander.internal.database.SessionQuestion;
+import dev.highlander.internal.database.SessionQuestion.Answer;
 import dev.highlander.jdbc.Wire;
 import dev.highlander.jdbc.internal.connection.BackendPid;
 import dev.highlander.jdbc.internal.connection.SessionAsker;

@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.highlander.embedded.MySqlServer;
 import dev.highlander.embedded.MySqlServer.Make;
-import dev.highlander.internal.shared.SessionQuestion;
+import dev.highlander.internal.database.SessionQuestion;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;

@@ -1,11 +1,11 @@
 package dev.highlander.jdbc.datasource;
 
 import dev.highlander.Term;
+import dev.highlander.internal.database.SessionQuestion;
+import dev.highlander.internal.database.SessionQuestion.Answer;
 import dev.highlander.internal.reservation.AbortedSessions;
 import dev.highlander.internal.reservation.InternalTerm;
 import dev.highlander.internal.reservation.Reserver;
-import dev.highlander.internal.shared.SessionQuestion;
-import dev.highlander.internal.shared.SessionQuestion.Answer;
 import dev.highlander.internal.singleton.ThreadTerms;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Subscription;

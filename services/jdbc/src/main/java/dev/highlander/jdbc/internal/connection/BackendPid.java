@@ -1,6 +1,6 @@
 package dev.highlander.jdbc.internal.connection;
 
-import dev.highlander.internal.shared.SessionQuestion;
+import dev.highlander.internal.database.SessionQuestion;
 import java.sql.Connection;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package dev.highlander.jdbc.internal.connection;
 
-import dev.highlander.internal.shared.ConnectorInstance;
+import dev.highlander.internal.database.ConnectorInstance;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.MatchResult;

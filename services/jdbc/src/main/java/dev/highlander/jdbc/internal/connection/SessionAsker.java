@@ -1,7 +1,7 @@
 package dev.highlander.jdbc.internal.connection;
 
-import dev.highlander.internal.shared.PgQueryMode;
-import dev.highlander.internal.shared.SessionQuestion;
+import dev.highlander.internal.database.PgQueryMode;
+import dev.highlander.internal.database.SessionQuestion;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;

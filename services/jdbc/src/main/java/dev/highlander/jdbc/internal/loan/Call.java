@@ -1,6 +1,6 @@
 package dev.highlander.jdbc.internal.loan;
 
-import dev.highlander.internal.shared.Moment;
+import dev.highlander.internal.database.Moment;
 import java.net.SocketTimeoutException;
 import java.sql.SQLException;
 import java.time.Duration;

@@ -2,10 +2,10 @@ package dev.highlander.jdbc.internal.loan;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
+import dev.highlander.internal.database.Moment;
+import dev.highlander.internal.database.SessionQuestion;
+import dev.highlander.internal.database.SessionQuestion.Answer;
 import dev.highlander.internal.reservation.Reserver;
-import dev.highlander.internal.shared.Moment;
-import dev.highlander.internal.shared.SessionQuestion;
-import dev.highlander.internal.shared.SessionQuestion.Answer;
 import dev.highlander.jdbc.internal.connection.LoanLog;
 import dev.highlander.jdbc.internal.connection.SessionAsker;
 import java.lang.System.Logger.Level;

@@ -1,9 +1,9 @@
 package dev.highlander.jdbc.internal.loan;
 
+import dev.highlander.internal.database.Moment;
+import dev.highlander.internal.database.SessionQuestion.Answer;
 import dev.highlander.internal.reservation.AbortedSessions;
 import dev.highlander.internal.reservation.Reserver;
-import dev.highlander.internal.shared.Moment;
-import dev.highlander.internal.shared.SessionQuestion.Answer;
 import dev.highlander.jdbc.internal.connection.Abort;
 import dev.highlander.jdbc.internal.connection.BackendPid;
 import dev.highlander.jdbc.internal.connection.KnownDriver;

@@ -3,7 +3,7 @@ package dev.highlander.jdbc.internal.loan;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import dev.highlander.Term;
-import dev.highlander.internal.shared.Moment;
+import dev.highlander.internal.database.Moment;
 import dev.highlander.internal.thread.ConnectionHook;
 import dev.highlander.internal.thread.Daemons;
 import dev.highlander.jdbc.internal.connection.Abort;

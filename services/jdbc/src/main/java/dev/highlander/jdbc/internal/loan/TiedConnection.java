@@ -1,7 +1,7 @@
 package dev.highlander.jdbc.internal.loan;
 
+import dev.highlander.internal.database.SessionQuestion;
 import dev.highlander.internal.reservation.InternalTerm;
-import dev.highlander.internal.shared.SessionQuestion;
 import dev.highlander.internal.singleton.TermFence;
 import dev.highlander.internal.thread.Interrupts;
 import dev.highlander.jdbc.internal.connection.Abort;

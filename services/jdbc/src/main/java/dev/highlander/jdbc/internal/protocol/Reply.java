@@ -1,7 +1,7 @@
 package dev.highlander.jdbc.internal.protocol;
 
-import dev.highlander.internal.shared.SessionQuestion;
-import dev.highlander.internal.shared.SilentTransaction;
+import dev.highlander.internal.database.SessionQuestion;
+import dev.highlander.internal.database.SilentTransaction;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Holder;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.highlander.jdbc.internal.protocol;
 
-import dev.highlander.internal.shared.ServerHistory;
-import dev.highlander.internal.shared.SessionQuestion;
+import dev.highlander.internal.database.ServerHistory;
+import dev.highlander.internal.database.SessionQuestion;
 import java.util.List;
 import java.util.Map;
 

@@ -1,9 +1,9 @@
 package dev.highlander.jdbc.internal.session;
 
+import dev.highlander.internal.database.SessionQuestion;
+import dev.highlander.internal.database.SilentTransaction;
 import dev.highlander.internal.shared.LockScope;
 import dev.highlander.internal.shared.ReservationShelf;
-import dev.highlander.internal.shared.SessionQuestion;
-import dev.highlander.internal.shared.SilentTransaction;
 import dev.highlander.jdbc.internal.connection.Connector;
 import dev.highlander.jdbc.internal.protocol.Event;
 import dev.highlander.jdbc.internal.protocol.Reply;

@@ -1,8 +1,8 @@
 package dev.highlander.jdbc.internal.sql;
 
-import dev.highlander.internal.shared.PostgresSessionQuery;
-import dev.highlander.internal.shared.SessionQuestion;
-import dev.highlander.internal.shared.SilentTransaction;
+import dev.highlander.internal.database.PostgresSessionQuery;
+import dev.highlander.internal.database.SessionQuestion;
+import dev.highlander.internal.database.SilentTransaction;
 import dev.highlander.jdbc.internal.connection.SessionAsker;
 import dev.highlander.jdbc.internal.protocol.Reply;
 import dev.highlander.jdbc.internal.sql.TableSql.Sql;

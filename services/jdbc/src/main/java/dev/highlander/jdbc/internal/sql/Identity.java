@@ -1,6 +1,6 @@
 package dev.highlander.jdbc.internal.sql;
 
-import dev.highlander.internal.shared.EmptiedSchemas;
+import dev.highlander.internal.database.EmptiedSchemas;
 import dev.highlander.lock.Lease;
 import dev.highlander.lock.Namespace;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package dev.highlander.jdbc.internal.sql;
 
-import dev.highlander.internal.shared.PostgresPrimary;
+import dev.highlander.internal.database.PostgresPrimary;
 import dev.highlander.jdbc.internal.protocol.Server;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.time.DurationText;

@@ -1,6 +1,6 @@
 package dev.highlander.jdbc.internal.sql;
 
-import dev.highlander.internal.shared.EmptiedSchemas;
+import dev.highlander.internal.database.EmptiedSchemas;
 import dev.highlander.jdbc.internal.sql.TableSql.Sql;
 import dev.highlander.lock.Condition.Problem;
 import java.sql.SQLException;

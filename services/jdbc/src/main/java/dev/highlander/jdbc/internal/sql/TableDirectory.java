@@ -6,7 +6,7 @@ import dev.highlander.internal.access.KeptConnection;
 import dev.highlander.internal.access.LastTerm;
 import dev.highlander.internal.access.LastTerm.End;
 import dev.highlander.internal.access.LeasedDirectory;
-import dev.highlander.internal.shared.PostgresPrimary;
+import dev.highlander.internal.database.PostgresPrimary;
 import dev.highlander.jdbc.internal.connection.Connector;
 import dev.highlander.jdbc.internal.connection.DataSourceConnector;
 import dev.highlander.jdbc.internal.connection.LogIns;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.highlander.embedded.MySqlServer;
 import dev.highlander.embedded.MySqlServer.Make;
 import dev.highlander.embedded.PostgresServer;
-import dev.highlander.internal.shared.EmptiedSchemas;
+import dev.highlander.internal.database.EmptiedSchemas;
 import dev.highlander.jdbc.internal.protocol.Reply;
 import dev.highlander.jdbc.internal.protocol.Reply.TermRow;
 import dev.highlander.jdbc.internal.protocol.Request;

@@ -1,11 +1,11 @@
 package dev.highlander.postgres.internal.job;
 
+import dev.highlander.internal.database.PostgresPrimary;
+import dev.highlander.internal.database.PostgresSessionQuery;
+import dev.highlander.internal.database.SessionQuestion;
+import dev.highlander.internal.database.SilentTransaction;
 import dev.highlander.internal.shared.LockScope;
-import dev.highlander.internal.shared.PostgresPrimary;
-import dev.highlander.internal.shared.PostgresSessionQuery;
 import dev.highlander.internal.shared.ReservationShelf;
-import dev.highlander.internal.shared.SessionQuestion;
-import dev.highlander.internal.shared.SilentTransaction;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.JobRecords;
 import dev.highlander.lock.Key;

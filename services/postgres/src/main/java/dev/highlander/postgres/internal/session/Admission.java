@@ -1,7 +1,7 @@
 package dev.highlander.postgres.internal.session;
 
-import dev.highlander.internal.shared.PgpoolAnswers;
-import dev.highlander.internal.shared.PostgresPrimary;
+import dev.highlander.internal.database.PgpoolAnswers;
+import dev.highlander.internal.database.PostgresPrimary;
 import dev.highlander.lock.Lease;
 import dev.highlander.postgres.internal.protocol.Intervals;
 import dev.highlander.postgres.internal.protocol.ProtocolProblems;

@@ -1,6 +1,6 @@
 package dev.highlander.postgres.internal.session;
 
-import dev.highlander.internal.shared.PostgresPrimary;
+import dev.highlander.internal.database.PostgresPrimary;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;

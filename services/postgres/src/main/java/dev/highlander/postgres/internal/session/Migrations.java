@@ -1,6 +1,6 @@
 package dev.highlander.postgres.internal.session;
 
-import dev.highlander.internal.shared.EmptiedSchemas;
+import dev.highlander.internal.database.EmptiedSchemas;
 import dev.highlander.postgres.internal.schema.LedgerTable;
 import dev.highlander.time.Time;
 import java.sql.Connection;

@@ -1,7 +1,7 @@
 package dev.highlander.postgres.internal.session;
 
-import dev.highlander.internal.shared.PgQueryMode;
-import dev.highlander.internal.shared.PostgresPrimary;
+import dev.highlander.internal.database.PgQueryMode;
+import dev.highlander.internal.database.PostgresPrimary;
 import dev.highlander.postgres.internal.protocol.LockId;
 import java.sql.Connection;
 import java.sql.PreparedStatement;

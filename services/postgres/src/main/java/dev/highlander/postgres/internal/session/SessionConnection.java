@@ -1,6 +1,6 @@
 package dev.highlander.postgres.internal.session;
 
-import dev.highlander.internal.shared.SessionQuestion;
+import dev.highlander.internal.database.SessionQuestion;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Holder;
 import dev.highlander.postgres.internal.protocol.LockId;

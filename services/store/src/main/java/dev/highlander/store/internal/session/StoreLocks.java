@@ -1,6 +1,6 @@
 package dev.highlander.store.internal.session;
 
-import dev.highlander.internal.shared.KeyCollisionWatch;
+import dev.highlander.internal.clash.KeyCollisionWatch;
 import dev.highlander.internal.shared.ReservingStore;
 import dev.highlander.internal.shared.ShelfOffer;
 import dev.highlander.lock.Check;

@@ -2,8 +2,8 @@ package dev.highlander.spring.internal.locks;
 
 import dev.highlander.Highlander;
 import dev.highlander.Singleton;
+import dev.highlander.internal.clash.Stages;
 import dev.highlander.internal.shared.MessageCodec;
-import dev.highlander.internal.shared.Stages;
 import dev.highlander.lock.Condition;
 import dev.highlander.lock.Locks;
 import dev.highlander.lock.Messages;

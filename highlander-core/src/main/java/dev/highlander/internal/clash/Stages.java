@@ -1,6 +1,7 @@
-package dev.highlander.internal.shared;
+package dev.highlander.internal.clash;
 
 import dev.highlander.internal.crypto.Sha256;
+import dev.highlander.internal.shared.MessageCodec;
 import dev.highlander.lock.Key;
 import java.util.ArrayList;
 import java.util.Collection;

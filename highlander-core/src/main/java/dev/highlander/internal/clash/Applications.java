@@ -1,5 +1,6 @@
-package dev.highlander.internal.shared;
+package dev.highlander.internal.clash;
 
+import dev.highlander.internal.shared.MessageCodec;
 import dev.highlander.lock.Condition.Problem;
 import dev.highlander.lock.Key;
 import dev.highlander.lock.Namespace;

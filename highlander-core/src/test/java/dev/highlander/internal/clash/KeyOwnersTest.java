@@ -1,8 +1,8 @@
-package dev.highlander.internal.shared;
+package dev.highlander.internal.clash;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.highlander.internal.shared.KeyOwners.Answer;
+import dev.highlander.internal.clash.KeyOwners.Answer;
 import dev.highlander.lock.Key;
 import java.util.List;
 import java.util.Map;

@@ -1,4 +1,4 @@
-package dev.highlander.internal.shared;
+package dev.highlander.internal.clash;
 
 import java.util.List;
 import java.util.Objects;

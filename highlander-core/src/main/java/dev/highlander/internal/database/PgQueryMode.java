@@ -1,4 +1,4 @@
-package dev.highlander.internal.shared;
+package dev.highlander.internal.database;
 
 import java.lang.reflect.Field;
 import java.util.Arrays;

@@ -1,6 +1,6 @@
-package dev.highlander.internal.shared;
+package dev.highlander.internal.database;
 
-import dev.highlander.internal.shared.SessionQuestion.Answer;
+import dev.highlander.internal.database.SessionQuestion.Answer;
 import dev.highlander.time.Time;
 import java.time.Duration;
 import java.util.OptionalLong;

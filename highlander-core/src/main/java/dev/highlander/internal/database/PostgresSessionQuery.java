@@ -1,4 +1,4 @@
-package dev.highlander.internal.shared;
+package dev.highlander.internal.database;
 
 /** The queries by which both lock services on Postgres find what an earlier holder may have left on the server. */
 public final class PostgresSessionQuery {

@@ -1,4 +1,4 @@
-package dev.highlander.internal.shared;
+package dev.highlander.internal.database;
 
 import dev.highlander.time.Time;
 import java.time.Duration;
