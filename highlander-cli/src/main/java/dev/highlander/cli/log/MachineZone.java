@@ -35,7 +35,7 @@ public final class MachineZone {
             byte[] rules = Files.readAllBytes(file);
             Optional<ZoneId> linked = named(
                             (Files.isSymbolicLink(file) ? Files.readSymbolicLink(file) : file).toString())
-                    .filter(zone -> mayHave(zone, rules));
+                    .filter(zone -> fitsRules(zone, rules));
             return linked.isPresent() ? linked : copied(rules, root.resolve("usr/share/zoneinfo"));
         } catch (IOException | InvalidPathException e) {
             return Optional.empty();
@@ -53,7 +53,7 @@ public final class MachineZone {
      * Returns false if {@code zone} is UTC but the file has other rules. A container's {@code /etc/localtime} often links to UTC, so
      * mounting the host's file there replaces the rules of UTC. The last line of the file has the present rule, such as {@code UTC0}.
      */
-    private static boolean mayHave(ZoneId zone, byte[] rules) {
+    private static boolean fitsRules(ZoneId zone, byte[] rules) {
         return !zone.normalized().equals(ZoneOffset.UTC)
                 || !new String(rules, StandardCharsets.ISO_8859_1).matches("(?s)TZif.*\n(?![A-Z]+0\n)[^\n]+\n");
     }
@@ -69,7 +69,7 @@ public final class MachineZone {
             Path file = zones.resolve(name);
             if (file.toFile().length() == rules.length
                     && Arrays.equals(Files.readAllBytes(file), rules)
-                    && mayHave(ZoneId.of(name), rules)) {
+                    && fitsRules(ZoneId.of(name), rules)) {
                 names.add(name);
             }
         }

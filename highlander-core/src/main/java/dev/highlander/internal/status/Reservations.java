@@ -138,7 +138,7 @@ public final class Reservations {
     }
 
     /** Shows a run without its lock as the holder. Any other waiting successor stays the holder, but has no term yet. */
-    public List<Entry> correct(List<Entry> listed, BiPredicate<Key, Key> isListedAs) {
+    public List<Entry> applyToKeys(List<Entry> listed, BiPredicate<Key, Key> isListedAs) {
         List<Entry> all = new ArrayList<>(listed);
         Map<Key, Entry> byName = new HashMap<>();
         listed.forEach(entry -> byName.putIfAbsent(entry.key().normal(), entry));
@@ -184,11 +184,11 @@ public final class Reservations {
     }
 
     /** A ledger records a successor's wait as a term, and the term before it as lost, although its run may go on. */
-    public List<Recorded> correct(List<Recorded> terms) {
-        return terms.stream().flatMap(this::correct).toList();
+    public List<Recorded> applyToTerms(List<Recorded> terms) {
+        return terms.stream().flatMap(this::applyToTerm).toList();
     }
 
-    private Stream<Recorded> correct(Recorded term) {
+    private Stream<Recorded> applyToTerm(Recorded term) {
         long running = runWithoutLock(term.key())
                 .map(holder -> holder.token().orElseThrow())
                 .orElse(Long.MAX_VALUE);

@@ -110,7 +110,7 @@ public final class NamespaceReader {
         attempt(Gap.Part.NODES, "The nodes can't be asked.", this::askNodes);
         attempt(Gap.Part.TERMS, "The last holders can't be read.", this::readKeyRecords);
         Reservations reservations = new Reservations(keyRecords, now(access), heard);
-        List<Entry> keys = reservations.correct(snapshot.keys(), access.keys()::isListedAs);
+        List<Entry> keys = reservations.applyToKeys(snapshot.keys(), access.keys()::isListedAs);
         History history = jobs.history(ownJobs);
         for (String holder : yetToObey) {
             if (Reading.runsOn(holder, history.jobs()).isEmpty()) { // otherwise the verdict names the awaited runs
@@ -137,7 +137,7 @@ public final class NamespaceReader {
                 keyRecords,
                 status.hasNotes(),
                 history.stored(),
-                terms.map(reservations::correct),
+                terms.map(reservations::applyToTerms),
                 departures,
                 reservations,
                 nodes,

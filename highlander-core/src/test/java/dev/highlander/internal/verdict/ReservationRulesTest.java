@@ -169,7 +169,7 @@ class ReservationRulesTest {
         List<Recorded> ledger = List.of(
                 new Recorded(RELAY, 2, "b", NOW, Optional.empty(), false, Optional.empty()),
                 new Recorded(RELAY, 1, "a", NOW, Optional.of(NOW), true, Optional.empty()));
-        assertThat(new Reservations(Map.of(), NOW, List.of(ANSWER)).correct(ledger))
+        assertThat(new Reservations(Map.of(), NOW, List.of(ANSWER)).applyToTerms(ledger))
                 .containsExactly(new Recorded(RELAY, 1, "a", NOW, Optional.empty(), false, Optional.empty()));
     }
 

@@ -371,7 +371,7 @@ final class Situation {
         Reservations reservations = new Reservations(keyRecords, at, answers);
         return new Reading(
                 at,
-                reservations.correct(entries, Key::equals),
+                reservations.applyToKeys(entries, Key::equals),
                 (key, listed) -> key.equals(listed) || (key.equals(RELAY) && listed.equals(NUMBER_OF_RELAY)),
                 standstills,
                 jobs,

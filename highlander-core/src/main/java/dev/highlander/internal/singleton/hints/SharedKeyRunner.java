@@ -160,7 +160,7 @@ final class SharedKeyRunner extends Role {
     @Override
     void beforeStart() {
         if (view.state() == State.SETTLING && lastHolder.givesWay(locks.time().nanos())) {
-            reporter.placement(
+            reporter.logStayOrMove(
                     "not taking the key yet, so that the machine that ran its jobs before the outage can get it back.");
             owner.defer(LastHolder.TURN_NANOS);
         }

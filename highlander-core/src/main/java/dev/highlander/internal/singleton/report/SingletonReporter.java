@@ -214,12 +214,12 @@ public final class SingletonReporter implements Reports {
     }
 
     /** Says why a shared key stays or goes. */
-    public void placement(String text) {
+    public void logStayOrMove(String text) {
         events.execute(() -> write(REQUESTS, Level.INFO, text, null));
     }
 
     public void windsDown(WindDown.Plan before, WindDown.Plan plan) {
-        LogLines.windDown(before, plan).ifPresent(this::placement);
+        LogLines.windDown(before, plan).ifPresent(this::logStayOrMove);
     }
 
     @Override
