@@ -99,7 +99,7 @@ public final class Fence {
         this.pooled = Session.of(origin.pooled);
         this.keepsMarks = origin.seesAllBorrows
                 && pooled != null
-                && pooled.marks() instanceof PostgresMarks
+                && pooled.marks().mayOutlastLoan()
                 && pooled.driver()
                         .equals(Abort.driverOf(origin.handle)); // removeMarks does not look behind a tracing driver
         this.hasConnected = pooled != null;
@@ -167,14 +167,14 @@ public final class Fence {
 
     /** Work that is not fenced can still lose its connection. On MySQL it gets no link, because none may outlive its loan. */
     private static boolean lacksLink(Session session) {
-        return session.marks() instanceof PostgresMarks && session.marks().support == SessionMarks.Support.UNKNOWN;
+        return session.marks().mayOutlastLoan() && session.marks().support == SessionMarks.Support.UNKNOWN;
     }
 
     /** Empty unless the session is on Postgres, and its server has accepted the link. */
     public OptionalLong link() {
         Session session = latest == null ? pooled : latest;
         return session != null
-                        && session.marks() instanceof PostgresMarks
+                        && session.marks().mayOutlastLoan()
                         && session.marks().isFenced(false)
                 ? OptionalLong.of(session.marks().link)
                 : OptionalLong.empty();
@@ -262,7 +262,7 @@ public final class Fence {
             return null;
         }
         // A single statement of this kind ends by itself, so it leaves nothing that would have to be found.
-        boolean endsByItself = !isBatch && session.marks() instanceof PostgresMarks && session.isIdle();
+        boolean endsByItself = !isBatch && session.marks().endsSingleStatements() && session.isIdle();
         return endsByItself || (session.marks().isOwn && canFindLater(session)) ? session.marks().socket : null;
     }
 
@@ -299,8 +299,7 @@ public final class Fence {
         // The Postgres driver may also be in that mode inside a transaction of JTA.
         boolean isAutoCommit =
                 state == TransactionState.IDLE && session.driver().getAutoCommit();
-        boolean mustLead =
-                !isAutoCommit && session.marks() instanceof PostgresMarks && LeadingSql.mustPrecedeQueries(sql);
+        boolean mustLead = !isAutoCommit && session.marks().hasTransactionMarks() && LeadingSql.mustPrecedeQueries(sql);
         boolean mayQuery = state == TransactionState.IDLE || !mustLead;
         if (mayQuery) {
             clear(session);
@@ -315,7 +314,7 @@ public final class Fence {
             check.ensureNoSuccessor(); // not for safety: a woken process has no time to wait for the server
             markSession(session);
         } else if (pooled == null
-                && session.marks() instanceof MySqlMarks
+                && !session.marks().hasTransactionMarks()
                 && needsMarks
                 && needsSessionMarks(session, isAutoCommit, sql)) {
             Unfenced.report(origin.source, marks.isStrict(), Unfenced.Cause.HIDDEN_POOL);
@@ -374,7 +373,7 @@ public final class Fence {
         if (keepsMarks) {
             return true;
         }
-        return isAutoCommit ? !QUERY.matcher(sql).lookingAt() : !(session.marks() instanceof PostgresMarks);
+        return isAutoCommit ? !QUERY.matcher(sql).lookingAt() : !session.marks().hasTransactionMarks();
     }
 
     /** A reset is lost in a network cut, whereas an ordinary close is sent again. So it would leave rows locked unless this node follows up. */

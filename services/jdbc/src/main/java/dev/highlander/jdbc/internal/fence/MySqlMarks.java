@@ -45,6 +45,21 @@ final class MySqlMarks extends SessionMarks {
 
     /** A proxy that invents the numbers of sessions may share them among clients, and may take a {@code KILL} for one of its own. */
     @Override
+    boolean mayOutlastLoan() {
+        return false;
+    }
+
+    @Override
+    boolean hasTransactionMarks() {
+        return false;
+    }
+
+    @Override
+    boolean endsSingleStatements() {
+        return false;
+    }
+
+    @Override
     void probe(Connection driver) throws SQLException {
         long greeting = greetingOf(driver);
         boolean hasOwnNumber = query(driver, "select connection_id(), database()", row -> {

@@ -124,6 +124,15 @@ abstract sealed class SessionMarks permits PostgresMarks, MySqlMarks {
         }
     }
 
+    /** Whether the link and the marks may stay on the session while the connection is back in its pool. */
+    abstract boolean mayOutlastLoan();
+
+    /** Whether the server has marks that end with their transaction. Otherwise a transaction needs the marks of its session. */
+    abstract boolean hasTransactionMarks();
+
+    /** Whether the server finishes a single statement in auto-commit mode without its client, so that a reset leaves no rows locked. */
+    abstract boolean endsSingleStatements();
+
     /** Finds out about the session, and on Postgres sets its link. It throws if the server refuses a statement. */
     abstract void probe(Connection driver) throws SQLException;
 
