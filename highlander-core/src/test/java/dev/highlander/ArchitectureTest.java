@@ -21,6 +21,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import dev.highlander.lock.LocalLocks;
 import dev.highlander.lock.Locks;
 import dev.highlander.spi.Access;
 import dev.highlander.supervisor.CheckReturnValue;
@@ -400,6 +401,8 @@ class ArchitectureTest {
                 .and()
                 .areDeclaredInClassesThat()
                 .resideOutsideOfPackage("..internal..")
+                .and()
+                .areNotDeclaredIn(LocalLocks.Builder.class) // a builder returns itself
                 .should()
                 .beAnnotatedWith(CheckReturnValue.class)
                 .check(CORE);
