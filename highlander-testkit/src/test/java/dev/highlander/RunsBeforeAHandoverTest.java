@@ -184,7 +184,7 @@ class RunsBeforeAHandoverTest {
     }
 
     @Test
-    void so_does_the_grace_of_a_run_that_the_successor_begins_anew() throws Exception {
+    void the_grace_of_a_run_that_the_successor_begins_anew_begins_at_once() throws Exception {
         duringInvoices(DAILY.anewEachTerm(), child -> child, () -> {
             ask("drain");
             assertThat(a().state()).isEqualTo(State.STOPPING);

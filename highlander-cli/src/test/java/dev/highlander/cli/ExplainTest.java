@@ -155,7 +155,7 @@ class ExplainTest {
     }
 
     @Test
-    void as_json() {
+    void the_explanation_can_be_printed_as_json() {
         assertThat(run("--json")).isZero();
 
         JsonNode root = JsonMapper.shared().readTree(out());

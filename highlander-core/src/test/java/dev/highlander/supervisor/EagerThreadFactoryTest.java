@@ -40,7 +40,7 @@ class EagerThreadFactoryTest {
     }
 
     @Test
-    void nor_does_a_service() throws Exception {
+    void a_service_that_is_said_not_to_run_does_not_run() throws Exception {
         doesNotRun(ChildSpec.service("service", () -> {
             runs.incrementAndGet();
             return () -> {};

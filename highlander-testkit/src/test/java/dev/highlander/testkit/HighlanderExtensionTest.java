@@ -200,13 +200,13 @@ class HighlanderExtensionTest {
         }
 
         @Test
-        void it_runs_on_through_the_first_test(FakeLocks locks) {
+        void a_shared_singleton_runs_on_through_the_first_test(FakeLocks locks) {
             assertThat(locks).isSameAs(locksOfAll);
             assertThat(shared.state()).isEqualTo(State.RUNNING);
         }
 
         @Test
-        void and_through_the_second(FakeLocks locks) {
+        void a_shared_singleton_runs_on_through_the_second_test(FakeLocks locks) {
             assertThat(locks).isSameAs(locksOfAll);
             assertThat(shared.state()).isEqualTo(State.RUNNING);
         }

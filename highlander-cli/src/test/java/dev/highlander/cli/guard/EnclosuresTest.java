@@ -217,7 +217,7 @@ class EnclosuresTest extends Commands {
 
     @ParameterizedTest
     @EnumSource(names = {"AUTO", "NAMESPACE"})
-    void as_an_ordinary_user_too(GuardChoice enclosures) throws Exception {
+    void the_guard_of_an_ordinary_user_kills_the_tree_too(GuardChoice enclosures) throws Exception {
         Machine.assumeRoot();
         if (enclosures == GuardChoice.NAMESPACE) {
             Machine.assumeWorks(Stream.concat(

@@ -65,7 +65,7 @@ class EndedMainThreadTest {
     }
 
     @Test
-    void the_shell_kills_it() throws Exception {
+    void the_shell_kills_a_process_whose_main_thread_has_ended() throws Exception {
         Guard guard = ShellGuard.start(Map.of());
         guard.order(cookie);
 
@@ -75,7 +75,7 @@ class EndedMainThreadTest {
     }
 
     @Test
-    void so_does_the_guard_that_listens() throws Exception {
+    void the_guard_that_listens_kills_a_process_whose_main_thread_has_ended() throws Exception {
         TreeKiller.kill(new KillTarget(cookie, OptionalLong.empty(), null, "", false, OptionalLong.empty()), List.of());
 
         assertThat(program.waitFor(1, TimeUnit.MINUTES)).isTrue();

@@ -64,7 +64,7 @@ class NamespaceChildrenTest {
     }
 
     @Test
-    void they_are_killed() throws Exception {
+    void the_children_of_the_first_process_are_killed() throws Exception {
         ProcessHandle child = fork();
         guard.order("started " + outside.pid());
 
@@ -72,7 +72,7 @@ class NamespaceChildrenTest {
     }
 
     @Test
-    void they_are_killed_if_the_first_process_comes_after_the_order() throws Exception {
+    void the_children_are_killed_if_the_first_process_comes_after_the_order() throws Exception {
         guard.order("started " + outside.pid());
         guard.order("until " + (Deadline.nowCentis() + 100_000));
         Awaitility.await()

@@ -48,7 +48,7 @@ class SlowDeathTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void the_shell_waits_for_it(boolean named) throws Exception {
+    void the_shell_waits_until_a_killed_process_is_dead(boolean named) throws Exception {
         Guard guard = ShellGuard.start(Map.of());
         guard.order(cookie);
         if (named) {
@@ -62,7 +62,7 @@ class SlowDeathTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void so_does_the_guard_that_listens(boolean named) {
+    void the_guard_that_listens_waits_until_a_killed_process_is_dead(boolean named) {
         TreeKiller.rehearse(nobody -> TreeKiller.kill(nobody, List.of()));
         OptionalLong pid = named ? OptionalLong.of(command.pid()) : OptionalLong.empty();
 

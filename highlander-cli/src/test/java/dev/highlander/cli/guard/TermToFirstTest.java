@@ -60,7 +60,7 @@ class TermToFirstTest extends Agents {
     }
 
     @Test
-    void so_does_the_daemon_of_an_agent() throws Exception {
+    void the_daemon_of_an_agent_finishes_its_task() throws Exception {
         Files.writeString(directory.resolve("worker"), WORKER);
         write("worker: {shell: exec sh DIR/worker DIR/done, restart: always, term-to: first, grace: 1h}");
 

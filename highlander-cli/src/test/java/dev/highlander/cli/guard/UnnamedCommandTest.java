@@ -57,7 +57,7 @@ class UnnamedCommandTest {
     }
 
     @Test
-    void so_does_the_guard_that_listens() {
+    void the_guard_that_listens_finds_the_children_of_an_unnamed_command() {
         TreeKiller.kill(new KillTarget(cookie, OptionalLong.empty(), null, "", false, OptionalLong.empty()), List.of());
 
         assertThat(tree).noneMatch(MarkedProcesses::lives);

@@ -59,7 +59,7 @@ class StatusTextTest {
     }
 
     @Test
-    void as_a_table() {
+    void keys_can_be_printed_as_a_table() {
         assertThat(StatusText.table(List.of(HELD, WANTED, ODD))).isEqualTo("""
                         KEY         STATE    NODE    SINCE                 TOKEN  ADDRESS        WAITING
                         mail-relay  running  node-a  2026-01-02T03:04:05Z  42     10.0.0.1:4321  node-b, node-c
@@ -105,7 +105,7 @@ class StatusTextTest {
     }
 
     @Test
-    void as_json() {
+    void keys_can_be_printed_as_json() {
         JsonNode root =
                 JsonMapper.shared().readTree(StatusText.json(new Namespace("shop"), List.of(HELD, WANTED, ODD)));
 
@@ -121,14 +121,14 @@ class StatusTextTest {
     }
 
     @Test
-    void as_a_line_of_a_log() {
+    void a_key_can_be_printed_as_a_line_of_a_log() {
         assertThat(StatusText.line(HELD))
                 .isEqualTo("mail-relay running on node-a at 10.0.0.1:4321, token 42, waiting: node-b, node-c");
         assertThat(StatusText.line(WANTED)).isEqualTo("x wanted");
     }
 
     @Test
-    void as_a_line_of_json() {
+    void a_look_can_be_printed_as_a_line_of_json() {
         Standstill drained = new Standstill(Kind.NODE, "web-1", "anna", Instant.parse("2026-01-02T03:04:04Z"), true);
         String line = StatusText.jsonLine(
                 Namespace.DEFAULT,

@@ -67,7 +67,7 @@ class RestartPolicyTest {
         }
 
         @Test
-        void so_does_one_that_ran_for_that_long_and_was_then_stopped() {
+        void a_child_that_ran_for_the_longest_wait_and_was_then_stopped_begins_again_with_the_first() {
             RestartPolicy restarting = restarting(3, false, 0);
             check(restarting, 0, later(1), later(2));
             restarting.ran(10 * SECOND);

@@ -743,7 +743,7 @@ class SingletonMachineTest {
         }
 
         @Test
-        void so_is_one_that_could_not_be_started() {
+        void a_child_that_could_not_be_started_is_started_again_under_the_same_hold() {
             bench.starting();
             assertThat(bench.on(NOT_STARTED)).isEqualTo("STARTING START_FAILED, start");
             assertThat(bench.on(NOT_STARTED)).isEqualTo("STARTING START_FAILED, start");
@@ -923,7 +923,7 @@ class SingletonMachineTest {
         }
 
         @Test
-        void and_from_the_moment_it_has_started_and_from_each_report() {
+        void silence_counts_anew_from_the_end_of_the_start_and_from_each_report() {
             bench.starting();
             ticks(bench, 3);
             bench.on(STARTED);

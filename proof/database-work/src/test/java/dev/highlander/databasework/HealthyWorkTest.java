@@ -99,7 +99,7 @@ class HealthyWorkTest {
 
     @ParameterizedTest
     @MethodSource("setups")
-    void so_does_a_handler(Setup setup) throws Exception {
+    void a_handler_works_as_without_the_annotation(Setup setup) throws Exception {
         assertThat(outcomeOf(handler, setup)).as(setup.name()).isEqualTo(plainOutcomeOf(setup));
     }
 

@@ -130,7 +130,7 @@ class FrozenReaderTest {
     }
 
     @Test
-    void nor_does_who_leaves() throws Exception {
+    void a_member_that_leaves_does_not_wait_for_the_frozen_one() throws Exception {
         byte[] message = new byte[LENGTH];
         connections.send(address, message, 0, LENGTH);
         Socket socket = freeze();

@@ -62,7 +62,7 @@ final class ListeningNodesTest {
     }
 
     @Test
-    void so_it_is_on_mariadb() throws Exception {
+    void on_mariadb_the_task_of_a_killed_process_is_taken_over_and_its_tree_is_not() throws Exception {
         Assumptions.assumeTrue(Make.MARIADB.isInstalled(), Make.MARIADB.missing());
         try (MySqlServer server = MySqlServer.start(Make.MARIADB)) {
             killTreeBesideTask(withTables(server.url(), "mariadb"));

@@ -148,7 +148,7 @@ final class PostgresLedgerTest {
 
     @Test
     @Tag("thorough")
-    void and_no_longer() throws Exception {
+    void a_node_with_a_long_lease_waits_only_for_the_short_lease_of_a_lost_session() throws Exception {
         openLongAgo();
         Claims first = claim(openStopping("lost after short", Nodes.LEASE), KEY);
         first.awaitStartable();

@@ -20,7 +20,7 @@ import org.springframework.core.io.ByteArrayResource;
 /** The settings of docs/checklist.md. */
 class ChecklistGuideTest {
     @Test
-    void they_exist() throws Exception {
+    void the_settings_of_the_checklist_exist() throws Exception {
         Matcher yaml =
                 Pattern.compile("(?s)```yaml\n(.*?)```").matcher(Files.readString(Path.of("../../docs/checklist.md")));
         assertThat(yaml.find()).isTrue();

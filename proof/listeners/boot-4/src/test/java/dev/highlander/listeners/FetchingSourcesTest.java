@@ -162,17 +162,17 @@ class FetchingSourcesTest {
     }
 
     @Test
-    void so_they_are_in_a_role() {
+    void fetched_mails_are_handled_in_a_role() {
         assertHandover(InRole.class, () -> mails(4), 4);
     }
 
     @Test
-    void so_they_are_with_imap_idle() {
+    void fetched_mails_are_handled_with_imap_idle() {
         assertHandover(Annotated.class, this::idleMails, 4);
     }
 
     @Test
-    void so_they_are_with_imap_idle_in_a_role() {
+    void fetched_mails_are_handled_with_imap_idle_in_a_role() {
         assertHandover(InRole.class, this::idleMails, 4);
     }
 
@@ -239,7 +239,7 @@ class FetchingSourcesTest {
     }
 
     @Test
-    void so_they_are_if_a_function_claims_them_beside_a_filter_that_can_forget() {
+    void scanned_files_are_handled_if_a_function_claims_them_beside_a_filter_that_can_forget() {
         Set<File> claimed = ConcurrentHashMap.newKeySet();
         assertHandover(
                 Annotated.class,
@@ -265,7 +265,7 @@ class FetchingSourcesTest {
     }
 
     @Test
-    void neither_is_it_in_a_role() {
+    void in_a_role_the_rest_of_a_fetch_is_not_sent_to_threads_for_which_the_stop_cannot_wait() {
         assertKeptBeforeExecutor(InRole.class);
     }
 
@@ -291,7 +291,7 @@ class FetchingSourcesTest {
     }
 
     @Test
-    void so_are_those_of_a_streaming_source() {
+    void the_listed_files_of_a_streaming_source_are_given_back() {
         assertHandover(Annotated.class, this::notedStreams, 1);
     }
 
@@ -312,12 +312,12 @@ class FetchingSourcesTest {
     }
 
     @Test
-    void so_it_does_in_a_role() {
+    void a_shutdown_hands_a_role_over_before_spring_stops_its_store() {
         assertHandoverAtShutdown(UsesStoreInRole.class);
     }
 
     @Test
-    void so_it_does_if_the_flow_also_uses_a_bean_that_must_not_start_with_it() {
+    void a_shutdown_hands_over_first_if_the_flow_also_uses_a_bean_that_must_not_start_with_it() {
         assertHandoverAtShutdown(UsesPlainLifecycle.class);
     }
 
@@ -416,7 +416,7 @@ class FetchingSourcesTest {
     }
 
     @Test
-    void so_it_does_after_a_lost_key_because_the_store_may_be_down() {
+    void a_download_goes_on_after_a_lost_key_because_the_store_may_be_down() {
         CountDownLatch mayDownload = new CountDownLatch(1);
         Instance instance = inFourthDownload(
                 polled(downloads().filter(new SftpPersistentAcceptOnceFileListFilter(store, ""))), mayDownload);
@@ -609,22 +609,22 @@ class FetchingSourcesTest {
     }
 
     @Test
-    void so_are_those_of_imap_idle() {
+    void after_a_lost_key_the_mails_of_imap_idle_are_kept() {
         assertKeptAfterLoss(idleMails());
     }
 
     @Test
-    void so_are_files_without_a_call_to_their_store() {
+    void after_a_lost_key_files_are_kept_without_a_call_to_their_store() {
         assertKeptAfterLoss(notedFiles());
     }
 
     @Test
-    void so_are_streams_without_a_call_to_their_store() {
+    void after_a_lost_key_streams_are_kept_without_a_call_to_their_store() {
         assertKeptAfterLoss(notedStreams());
     }
 
     @Test
-    void so_are_downloads() {
+    void after_a_lost_key_downloads_are_kept() {
         assertKeptAfterLoss(polled(downloads().deleteRemoteFiles(true)));
     }
 
@@ -654,7 +654,7 @@ class FetchingSourcesTest {
     }
 
     @Test
-    void neither_does_it_if_a_filter_of_the_application_has_made_the_stop_keep_them() {
+    void a_returning_key_does_not_bring_back_removed_files_that_a_filter_has_made_the_stop_keep() {
         Instance instance = new Instance(
                         Annotated.class,
                         polled(Files.inboundAdapter(folder)

@@ -295,7 +295,7 @@ class KafkaListenerTest extends ListenerContract {
     }
 
     @Test
-    void so_does_one_that_has_finished_its_record_in_the_cut() throws Exception {
+    void a_listener_that_has_finished_its_record_in_the_cut_leaves_the_commits_of_its_successor() throws Exception {
         try (SilentProxy wire = broker.newWire()) {
             Instance first = busy(start(List.of(Assigned.class), broker.propertiesThrough(wire)), 3);
             wire.silence(true, true);
@@ -310,7 +310,7 @@ class KafkaListenerTest extends ListenerContract {
 
     /** As after a freeze. The instance only reports that it is stuck, so its stop goes on. */
     @Test
-    void so_does_one_whose_handler_has_outlasted_the_term() throws Exception {
+    void a_listener_whose_handler_has_outlasted_the_term_leaves_the_commits_of_its_successor() throws Exception {
         try (SilentProxy wire = broker.newWire()) {
             Instance first = busy(start(List.of(Assigned.class), broker.propertiesThrough(wire)), 3);
 
@@ -443,7 +443,7 @@ class KafkaListenerTest extends ListenerContract {
     }
 
     @Test
-    void neither_does_it_after_a_lost_key() throws Exception {
+    void a_listener_that_commits_its_position_skips_no_record_after_a_lost_key() throws Exception {
         assertNothingSkipped("first", instance -> instance.locks.holds().get(0).lose(Loss.DISCONNECTED));
     }
 

@@ -225,14 +225,14 @@ class PollerInSilenceTest {
     }
 
     @Test
-    void the_poll_of_a_role_ends_too() {
+    void the_poll_of_a_role_ends_in_a_silence() {
         database.assertIsOutlived(start(Role.class));
 
         assertThat(errors).isEmpty();
     }
 
     @Test
-    void so_does_a_poll_on_the_driver_of_mysql() {
+    void a_poll_on_the_driver_of_mysql_ends_in_a_silence() {
         assumeTrue(Make.MYSQL.isInstalled(), Make.MYSQL.missing());
         try (MySqlServer server = MySqlServer.start(Make.MYSQL)) {
             database.close();
@@ -243,7 +243,7 @@ class PollerInSilenceTest {
     }
 
     @Test
-    void so_does_a_poll_on_a_virtual_thread() {
+    void a_poll_on_a_virtual_thread_ends_in_a_silence() {
         database.assertIsOutlived(start(TwoSteps.class, "spring.threads.virtual.enabled=true"));
     }
 

@@ -77,7 +77,7 @@ class PoolsInSilenceTest {
     /** Without that remedy, the hook would keep the borrow on its thread, where nothing ends it. */
     @ParameterizedTest
     @ValueSource(classes = {Loop.class, Poller.class})
-    void so_it_does_on_a_bean_with_a_hook_if_the_application_calls_it_a_pool(Class<?> kind) {
+    void work_ends_on_a_bean_with_a_hook_if_the_application_calls_it_a_pool(Class<?> kind) {
         assertWorkEnds(org.apache.tomcat.jdbc.pool.DataSource.class, kind, Moment.BETWEEN_STATEMENTS, HookedPool.class);
     }
 

@@ -58,7 +58,7 @@ class AbortBehindPoolTest {
     }
 
     @Test
-    void so_does_the_end_of_a_session_on_tables() throws Exception {
+    void the_end_of_a_session_on_tables_aborts_the_driver_and_the_pool_gets_its_connection_back() throws Exception {
         LogIns.close(handle.connection(), true);
 
         assertThat(driver.isClosed()).isTrue();

@@ -169,7 +169,8 @@ class CallingThreadTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void so_does_a_wrapper_below_the_pool(boolean unwraps) throws Exception {
+    void a_wrapper_below_the_pool_stays_on_its_thread_unless_the_application_says_that_it_need_not(boolean unwraps)
+            throws Exception {
         hikari.setJdbcUrl(null);
         hikari.setDataSource(WrappingSource.of(url, unwraps));
 

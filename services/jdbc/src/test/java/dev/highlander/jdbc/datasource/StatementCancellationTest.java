@@ -127,7 +127,7 @@ class StatementCancellationTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void so_does_a_loop_that_waits_for_notifications(boolean isInTree) {
+    void a_loop_that_waits_for_notifications_ends_with_its_grace(boolean isInTree) {
         this.isInTree = isInTree;
         FakeHold hold = start(term -> {
             try (Connection connection = database(new PGSimpleDataSource()).getConnection()) {

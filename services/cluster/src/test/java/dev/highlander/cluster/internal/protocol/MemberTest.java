@@ -213,7 +213,7 @@ class MemberTest {
         }
 
         @Test
-        void that_nobody_wants_any_more_is_given_back() {
+        void is_given_back_if_nobody_wants_it_any_more() {
             install(0, view);
             steps.next(new Event.Claimed(1, KEY));
             take(0);

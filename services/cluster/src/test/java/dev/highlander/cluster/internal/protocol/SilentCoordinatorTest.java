@@ -48,7 +48,7 @@ class SilentCoordinatorTest {
     }
 
     @Test
-    void also_if_it_was_answered_before() {
+    void a_member_that_was_answered_before_reports_the_silence_too() {
         steps.at(0, new Event.Installed(B, view));
         answer(1, 1);
         assertThat(troublesAt(11)).as("it asks once a lease").isEmpty();

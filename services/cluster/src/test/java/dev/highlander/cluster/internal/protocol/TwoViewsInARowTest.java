@@ -51,7 +51,7 @@ class TwoViewsInARowTest extends SteppedCluster {
     }
 
     @Test
-    void also_if_the_slow_member_holds_another_key() {
+    void a_late_report_continues_the_wait_if_the_slow_member_holds_another_key() {
         startAll();
         claim(B, OTHER);
         claim(C, KEY);

@@ -40,7 +40,7 @@ class AnswerDeadlineTest {
     }
 
     @Test
-    void so_does_a_freeze() {
+    void a_freeze_begins_the_wait_anew() {
         assertThat(isOver(8, false)).isFalse();
 
         assertThat(endOfSilenceFrom(24)).isEqualTo(56);

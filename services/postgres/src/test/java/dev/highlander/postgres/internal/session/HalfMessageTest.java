@@ -107,7 +107,7 @@ final class HalfMessageTest {
 
     @Test
     @Tag("thorough")
-    void so_it_does_on_a_connection_of_the_application_s_own() throws Exception {
+    void half_a_notification_ends_the_session_on_a_connection_of_the_application_s_own() throws Exception {
         recoversFromHalfANotification(nodes.open(PostgresLocks.builder()
                 .connections(() -> DriverManager.getConnection(url()))
                 .namespace(nodes.namespace)

@@ -121,7 +121,7 @@ class EndOfRunsTest extends ScheduledFixture {
     }
 
     @Test
-    void so_is_that_of_the_scheduler_for_virtual_threads() {
+    void the_period_of_the_scheduler_for_virtual_threads_is_the_grace() {
         finishes(withoutScheduler(Billing.class).withBean(SimpleAsyncTaskScheduler.class, () -> {
             SimpleAsyncTaskScheduler scheduler = new SimpleAsyncTaskScheduler();
             scheduler.setTaskTerminationTimeout(600_000);

@@ -86,7 +86,7 @@ class QueuedTasksTest extends ScheduledFixture {
     }
 
     @Test
-    void neither_does_one_that_a_step_down_cuts_short() {
+    void a_run_that_a_step_down_cuts_short_does_not_wait_for_executors() {
         application("10ms", "10m").run(context -> {
             assertThat(ran.next()).isEqualTo("began");
             singleton.set(singleton(context));

@@ -155,7 +155,7 @@ class SchedulerSettingsTest extends ScheduledFixture {
     }
 
     @Test
-    void they_run_in_parallel_on_a_pool() {
+    void the_methods_of_a_key_run_in_parallel_on_a_pool() {
         assertThat(meet(application(Delays.class)
                         .withPropertyValues("spring.task.scheduling.pool.size=2", "wait=120000")))
                 .isEqualTo("met");

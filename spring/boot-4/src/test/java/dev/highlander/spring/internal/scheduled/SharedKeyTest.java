@@ -20,7 +20,7 @@ import org.springframework.util.Assert;
 @Tag("slow")
 class SharedKeyTest extends ScheduledFixture {
     @Test
-    void they_take_turns_on_a_large_scheduler_and_keep_their_own_settings() {
+    void methods_with_one_key_take_turns_on_a_large_scheduler_and_keep_their_own_settings() {
         application(Turns.class)
                 .withPropertyValues("spring.task.scheduling.pool.size=4")
                 .run(context -> {

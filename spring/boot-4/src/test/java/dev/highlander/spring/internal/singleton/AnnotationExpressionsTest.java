@@ -41,7 +41,7 @@ class AnnotationExpressionsTest {
     }
 
     @Test
-    void so_is_one_from_a_property() {
+    void a_key_from_a_property_with_text_before_its_expression_is_refused() {
         withKey("report-" + REGION)
                 .run(context -> assertThat(context).getFailure().hasMessageContaining("Stop all instances"));
     }

@@ -29,7 +29,7 @@ class OtherContextsTest {
     }
 
     @Test
-    void so_is_one_of_a_child() {
+    void a_singleton_of_a_child_without_highlander_is_refused() {
         Fakes.granted().run(context -> {
             try (AnnotationConfigApplicationContext child = new AnnotationConfigApplicationContext()) {
                 child.setParent(context.getSourceApplicationContext());

@@ -76,7 +76,7 @@ class RefusedSingletonsTest {
     }
 
     @Test
-    void but_not_if_the_factory_declares_that_class_or_only_passes_on_a_bean() {
+    void a_factory_that_declares_its_class_or_only_passes_on_a_bean_is_not_refused() {
         Relay relay = new Relay();
         for (ApplicationContextRunner application :
                 List.of(madeAs(Relay.class), madeAs(Object.class, relay).withBean("relay", Relay.class, () -> relay))) {

@@ -72,27 +72,27 @@ class InboundFlowTest {
     }
 
     @Test
-    void so_does_a_source_with_the_annotation_for_adapters() {
+    void a_source_with_the_annotation_for_adapters_finishes_its_poll() {
         assertFinishesItsRows(AnnotatedSource.class);
     }
 
     @Test
-    void so_does_an_adapter_with_a_thread_of_its_own() {
+    void an_adapter_with_a_thread_of_its_own_finishes_its_rows() {
         assertFinishesItsRows(Pushing.class);
     }
 
     @Test
-    void so_does_a_role() {
+    void a_role_finishes_its_poll() {
         assertFinishesItsRows(InRole.class);
     }
 
     @Test
-    void so_does_a_source_that_waits_for_the_answer_to_its_claim() {
+    void a_source_that_waits_for_the_answer_to_its_claim_finishes_its_poll() {
         assertFinishesItsRows(Claiming.class);
     }
 
     @Test
-    void so_does_a_source_whose_channel_spring_creates_later() {
+    void a_source_whose_channel_spring_creates_later_finishes_its_poll() {
         assertFinishesItsRows(WithLateChannel.class);
     }
 
@@ -129,7 +129,7 @@ class InboundFlowTest {
     }
 
     @Test
-    void so_is_the_poll_of_a_role() {
+    void the_poll_of_a_role_is_interrupted_before_a_lost_key_would_halt_the_jvm() {
         assertInterruptedAfterLoss(InRole.class);
     }
 
@@ -200,17 +200,17 @@ class InboundFlowTest {
     }
 
     @Test
-    void neither_does_a_source_that_waits_for_something_else() {
+    void a_source_that_is_parked_does_not_keep_the_key() {
         assertReleases(Parked.class);
     }
 
     @Test
-    void neither_does_a_source_that_blocks_in_a_read() {
+    void a_source_that_blocks_in_a_read_does_not_keep_the_key() {
         assertReleases(Reading.class);
     }
 
     @Test
-    void neither_does_a_poll_that_waits_for_room_in_a_queue() {
+    void a_poll_that_waits_for_room_in_a_queue_does_not_keep_the_key() {
         rows.mayGoOn.countDown();
         assertReleases(WithFullQueue.class);
         assertThat(rows.handled)
