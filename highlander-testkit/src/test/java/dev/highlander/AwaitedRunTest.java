@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
@@ -104,6 +105,14 @@ class AwaitedRunTest {
 
         var _ = other.request(Request.forget("reports"));
         assertThat(other.history()).map(JobStatus::name).contains("acme", "broken", "slow");
+    }
+
+    @Test
+    void the_refusal_of_an_unknown_name_points_to_the_listed_jobs() throws Exception {
+        for (Highlander asker : List.of(holder(), node("b"))) {
+            assertThat(asker.request(Request.runNow("reports", "nobody")).message())
+                    .contains("highlander history reports");
+        }
     }
 
     @Test

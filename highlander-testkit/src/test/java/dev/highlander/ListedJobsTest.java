@@ -98,10 +98,12 @@ class ListedJobsTest {
         return locks.store.jobRecords().readAll().getOrDefault(JobRecord.idOf(Key.of("reports"), row), "");
     }
 
+    private JobRecord record(String row) {
+        return JobRecord.parse(stored(row)).orElseThrow();
+    }
+
     private List<Outcome> outcomes(String row) {
-        return JobRecord.parse(stored(row)).orElseThrow().history().stream()
-                .map(RunRecord::outcome)
-                .toList();
+        return record(row).history().stream().map(RunRecord::outcome).toList();
     }
 
     private static ListMark summaryOn(OpenSingleton node) {
@@ -200,6 +202,84 @@ class ListedJobsTest {
         assertThat(standby.jobs())
                 .singleElement()
                 .matches(reader -> reader.problem().isPresent());
+    }
+
+    @Test
+    void a_corrected_row_stops_failing_at_once_unless_a_run_of_its_task_has_failed() {
+        moreRows = jobs -> jobs.add("broken", () -> DAILY, run -> {
+            throw new IllegalStateException("on purpose");
+        });
+        OpenSingleton node = open("a");
+        pass(5);
+        moreRows = jobs -> {
+            jobs.add("broken", "61 * * * *", "UTC", run -> {});
+            jobs.add("acme", "@yearly", "Mars/Olympus", run -> {});
+            jobs.add("acme", "@yearly", "UTC", run -> {});
+            jobs.add("x".repeat(201), "@yearly", "UTC", run -> {});
+        };
+        pass(20);
+        assertThat(summaryOn(node).failingRows()).isEqualTo(4);
+
+        moreRows = jobs -> List.of("broken", "acme", "x").forEach(row -> jobs.add(row, "@yearly", "UTC", run -> {}));
+        pass(20);
+
+        assertThat(summaryOn(node).failingRows()).isOne();
+        assertThat(summaryOn(node).counts().failingNames()).containsExactly("broken");
+        assertThat(outcomes("acme")).containsExactly(Outcome.SKIPPED);
+        assertThat(record("acme").owed()).isEqualTo(JobRecord.NEVER);
+    }
+
+    @Test
+    void the_history_says_why_a_row_is_invalid_but_not_in_the_words_of_a_users_exception() {
+        moreRows = jobs -> jobs.add("acme", "@daily", "Mars/Olympus", run -> {});
+        open("a");
+        pass(5);
+        assertThat(record("acme").history().getFirst().detail()).contains("Mars/Olympus");
+
+        moreRows = jobs -> {
+            jobs.add("acme", "@daily", "Moon/Tycho", run -> {});
+            jobs.add("seconds", "0 0 3 * * *", "UTC", run -> {});
+            jobs.add("own", () -> Schedule.fixedRate(ofDays(Long.parseLong("secret"))), run -> {});
+        };
+        pass(20);
+
+        assertThat(record("acme").history().getFirst().detail()).contains("Moon/Tycho");
+        assertThat(record("seconds").history().getFirst().detail()).contains("0 0 3 * * *", "Spring");
+        assertThat(stored("own")).contains("NumberFormatException").doesNotContain("secret");
+    }
+
+    @Test
+    void a_row_that_returns_has_missed_no_tick_and_runs_only_one_that_is_not_too_late() {
+        Schedule hourly = Schedule.cron("@hourly");
+        table.putAll(Map.of("soon", hourly, "late", hourly, "edited", hourly));
+        pause = ofMinutes(1);
+        OpenSingleton node = open("a");
+        pass(5);
+        table.clear();
+        pass(2 * 3600);
+
+        table.put("soon", hourly);
+        pass(1800);
+        table.putAll(Map.of("late", hourly, "edited", Schedule.cron("@daily")));
+        pass(120);
+
+        assertThat(outcomes("soon")).containsExactly(Outcome.SUCCEEDED, Outcome.SKIPPED);
+        assertThat(outcomes("late")).containsExactly(Outcome.SKIPPED);
+        assertThat(outcomes("edited")).containsExactly(Outcome.SKIPPED);
+        assertThat(summaryOn(node).failingRows()).isZero();
+    }
+
+    @Test
+    void a_tick_that_is_skipped_in_the_queue_does_not_blame_a_group() throws Exception {
+        rows(2, EACH_MINUTE);
+        moreRows = jobs -> jobs.limit(1);
+
+        duringFirstRun(() -> pass(200));
+
+        assertThat(record("t1").history())
+                .filteredOn(entry -> entry.outcome() == Outcome.SKIPPED)
+                .singleElement()
+                .matches(entry -> !entry.detail().equals(JobRecord.BEHIND_ITS_GROUP));
     }
 
     @Test

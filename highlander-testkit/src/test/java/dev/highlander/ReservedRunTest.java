@@ -25,6 +25,7 @@ import dev.highlander.internal.shared.Stamp;
 import dev.highlander.internal.singleton.hints.AgentJobRecipe;
 import dev.highlander.internal.singleton.hints.SameMachineGroup;
 import dev.highlander.job.JobSpec;
+import dev.highlander.job.JobTask;
 import dev.highlander.job.Run;
 import dev.highlander.job.RunRecord;
 import dev.highlander.job.RunRecord.Outcome;
@@ -320,6 +321,44 @@ class ReservedRunTest {
         time.advance(ofMinutes(2));
 
         assertThat(reservedAtStart).hasSize(3);
+    }
+
+    /** Lists one job that is due at once, and ten that are due after 40 s. A task that turns the clock keeps its run open meanwhile. */
+    private void startList(int limit, JobTask first, JobTask others) {
+        node.schedule(JobSpec.listing("export", Duration.ofHours(1), jobs -> {
+            jobs.limit(limit);
+            jobs.add("first", () -> HOURLY, first);
+            for (int row = 0; row < 10; row++) {
+                jobs.add("t" + row, () -> HOURLY.initialDelay(ofSeconds(40)), others);
+            }
+        }));
+        time.advance(ofSeconds(2));
+        time.advance(ofMinutes(1));
+    }
+
+    private void runThroughOutage(Run run) {
+        outage(ofSeconds(20));
+        time.advance(ofMinutes(1));
+    }
+
+    @Test
+    void a_list_that_is_always_busy_gets_its_lock_back_before_its_waiting_ticks_begin() {
+        List<Long> tokens = new ArrayList<>();
+
+        startList(1, this::runThroughOutage, run -> tokens.add(run.term().token()));
+
+        assertThat(tokens)
+                .hasSize(10)
+                .allMatch(token -> token > locks.holds().getFirst().token());
+    }
+
+    @Test
+    void a_listed_run_that_goes_on_without_the_lock_holds_up_no_other() {
+        List<Long> tokens = new ArrayList<>();
+
+        startList(2, this::runThroughOutage, run -> tokens.add(run.term().token()));
+
+        assertThat(tokens).hasSize(10).containsOnly(locks.holds().getFirst().token());
     }
 
     @Test

@@ -96,16 +96,29 @@ public final class ListReading implements JobList {
 
     @Override
     public void add(String name, String cron, String zone, JobTask task) {
-        add(
-                name,
-                () -> crons.apply(
-                        Objects.requireNonNull(cron, "Its cron expression is null."),
-                        ZoneId.of(Objects.requireNonNull(zone, "Its zone is null."))),
-                task);
+        put(name, () -> {
+            try {
+                ZoneId zoneId = ZoneId.of(Objects.requireNonNull(zone, "Its zone is null."));
+                return rowOf(
+                        name, crons.apply(Objects.requireNonNull(cron, "Its cron expression is null."), zoneId), task);
+            } catch (RuntimeException e) { // no code of the user has run, so the message holds no secret
+                return ListedRow.wrong(name, String.valueOf(e.getMessage()), e);
+            }
+        });
     }
 
     @Override
-    public synchronized void add(String name, Supplier<Schedule> schedule, JobTask task) {
+    public void add(String name, Supplier<Schedule> schedule, JobTask task) {
+        put(name, () -> {
+            try {
+                return rowOf(name, schedule.get(), task);
+            } catch (RuntimeException e) {
+                return ListedRow.wrong(name, e);
+            }
+        });
+    }
+
+    private synchronized void put(String name, Supplier<ListedRow> row) {
         refuseIfClosed();
         String id = idOf(name);
         if (id == null) {
@@ -115,7 +128,7 @@ public final class ListReading implements JobList {
         } else if (rows.size() >= ListMark.MAX_JOBS) {
             refusal = refusal.and(Cause.TOO_MANY, name);
         } else {
-            rows.put(id, rowOf(name, schedule, task));
+            rows.put(id, row.get());
         }
     }
 
@@ -127,15 +140,12 @@ public final class ListReading implements JobList {
         }
     }
 
-    private static ListedRow rowOf(String name, Supplier<Schedule> schedule, JobTask task) {
-        try {
-            return ListedRow.of(
-                    name,
-                    Objects.requireNonNull(schedule.get(), "Its schedule is null."),
-                    Objects.requireNonNull(task, "Its task is null."));
-        } catch (RuntimeException e) {
-            return ListedRow.wrong(name, e);
+    private static ListedRow rowOf(String name, @Nullable Schedule schedule, @Nullable JobTask task) {
+        if (schedule != null && task != null) {
+            return ListedRow.of(name, schedule, task);
         }
+        String why = schedule == null ? "Its schedule is null." : "Its task is null.";
+        return ListedRow.wrong(name, why, new NullPointerException(why));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.highlander.internal.job;
 
+import dev.highlander.internal.job.record.Entries;
 import dev.highlander.internal.job.record.JobRecord;
 import dev.highlander.internal.job.record.Ticks;
 import dev.highlander.job.JobSpec;
@@ -25,19 +26,29 @@ record ListedRow(String name, Schedule schedule, JobTask task, String version, b
                 false);
     }
 
-    /** A wrong row becomes a job that fails once in each term, so the error handler, the history and the status all show it. */
+    /** The failure of a wrong row's job. Its {@code detail} goes into the history. */
+    static final class InvalidRowException extends IllegalArgumentException {
+        private static final long serialVersionUID = 1;
+
+        final String detail;
+
+        private InvalidRowException(String label, String why, Throwable cause) {
+            super("The job " + label + " can't be scheduled. " + cause.getMessage(), cause);
+            this.detail = Entries.invalidRow(why);
+        }
+    }
+
+    /** For an error of the user's code. Its message may hold secrets, so the history gets only its class. */
     static ListedRow wrong(String name, Throwable cause) {
+        return wrong(name, "Its schedule has thrown " + cause.getClass().getName() + ".", cause);
+    }
+
+    /** A wrong row becomes a job that fails once in each term, so the error handler, the history and the status all show it. */
+    static ListedRow wrong(String name, String why, Throwable cause) {
         JobTask failing = run -> {
-            throw new IllegalArgumentException(
-                    "The job " + JobRecord.label(run.term().key(), name) + " can't be scheduled. " + cause.getMessage(),
-                    cause);
+            throw new InvalidRowException(JobRecord.label(run.term().key(), name), why, cause);
         };
-        return new ListedRow(
-                name,
-                Schedule.oncePerTerm(),
-                failing,
-                "wrong " + cause.getClass().getName(),
-                true);
+        return new ListedRow(name, Schedule.oncePerTerm(), failing, "wrong " + why, true);
     }
 
     /** Returns the job with the settings of {@code reader}. {@code onFailure} gets the errors of a calendar, which then has no tick. */

@@ -36,6 +36,11 @@ public interface Reserver {
         return false;
     }
 
+    /** Whether the term has lost its lock, and goes on under its reservation until no run is open. */
+    default boolean hasOutlastedLock() {
+        return false;
+    }
+
     /** Says that a later term has written the record of a job. */
     default void superseded() {}
 

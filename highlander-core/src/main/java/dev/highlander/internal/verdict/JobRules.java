@@ -205,7 +205,11 @@ final class JobRules {
                     case RUNNING, SUCCEEDED, SKIPPED -> null;
                     case FAILED ->
                         PROBLEM.of(
-                                Code.RUN_FAILED, last + " failed" + detail, KeyRules.readFailure(facts) + ". " + fix);
+                                Code.RUN_FAILED,
+                                last + " failed" + detail,
+                                Entries.reportsInvalidRow(run)
+                                        ? "Correct the row. This problem ends when the list is next read."
+                                        : KeyRules.readFailure(facts) + ". " + fix);
                     case TIMED_OUT ->
                         PROBLEM.of(
                                 Code.RUN_TIMED_OUT,

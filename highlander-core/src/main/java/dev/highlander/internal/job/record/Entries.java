@@ -17,6 +17,12 @@ public final class Entries {
     /** Begins the detail of a run that an operator has stopped. The words are part of the format. */
     private static final String STOPPED_BY = "it was told to stop by ";
 
+    /** Begins the detail of the run that reports an invalid row of a list. The words are part of the format. */
+    private static final String INVALID_ROW = "its row is invalid. ";
+
+    /** Has room for the two sentences about a cron expression. */
+    private static final int MAX_LENGTH_OF_INVALID_ROW = 240;
+
     private Entries() {}
 
     /** Whether the entry says how a tick has turned out. */
@@ -48,7 +54,26 @@ public final class Entries {
     /** Gives a run its outcome. {@code end} is {@link JobRecord#NEVER} if the run was not seen to end. */
     public static RunRecord ended(RunRecord run, Outcome outcome, long end, String detail) {
         Optional<Instant> ended = end == JobRecord.NEVER ? Optional.empty() : Optional.of(Instant.ofEpochMilli(end));
-        return changed(run, outcome, ended, detail.isEmpty() ? withoutLimit(run.detail()) : JobRecord.fitted(detail));
+        String fitted = detail.startsWith(INVALID_ROW)
+                ? JobRecord.fitted(detail, MAX_LENGTH_OF_INVALID_ROW)
+                : JobRecord.fitted(detail);
+        return changed(run, outcome, ended, detail.isEmpty() ? withoutLimit(run.detail()) : fitted);
+    }
+
+    /** Returns the detail of the run that reports an invalid row. Like any detail, it has no final period. */
+    public static String invalidRow(String why) {
+        return INVALID_ROW + (why.endsWith(".") ? why.substring(0, why.length() - 1) : why);
+    }
+
+    /** Whether {@code run} has failed only to report an invalid row, and so has not called the row's task. */
+    public static boolean reportsInvalidRow(RunRecord run) {
+        return run.outcome() == Outcome.FAILED && run.detail().startsWith(INVALID_ROW);
+    }
+
+    /** Replaces a run that {@link #reportsInvalidRow} once its row is valid. */
+    static RunRecord corrected(RunRecord run) {
+        Ticks.Span tick = Ticks.Span.of(run.tick().toEpochMilli());
+        return notRun(tick, Outcome.SKIPPED, run.byHand(), run.node(), run.token(), "its row was invalid");
     }
 
     /** Closes a run whose term has not recorded its end. */

@@ -88,7 +88,8 @@ class Backlog {
             long latest = ticks.from(record.due(), now).last();
             if (isBlocked) {
                 long until = Math.max(latest - 1, now - skipsAfter(run));
-                String why = isBlockedByGroup ? JobRecord.BEHIND_ITS_GROUP : "an earlier run had not ended";
+                String behind = term.spec().group().isPresent() ? JobRecord.BEHIND_ITS_GROUP : JobRecord.BEHIND_OTHERS;
+                String why = isBlockedByGroup ? behind : "an earlier run had not ended";
                 next = term.pass(record, until, Outcome.SKIPPED, why, actions);
             } else {
                 long until = isTooLate(timeOf(latest), false, now) ? latest : latest - 1;

@@ -13,6 +13,8 @@ class PromisedWordsTest {
     @Test
     void the_words_of_jobs_stay() {
         assertThat(JobRecord.BEHIND_ITS_GROUP).isEqualTo("a run of another job of its group had not ended");
+        assertThat(JobRecord.BEHIND_OTHERS).isEqualTo("it was still waiting for its turn");
+        assertThat(Entries.invalidRow("Why.")).isEqualTo("its row is invalid. Why");
         assertThat(CommandRuns.ALREADY_SUCCEEDED).isEqualTo("already succeeded");
         assertThat(CommandRuns.ONCE_PER).isEqualTo("--once-per ");
         assertThat(AgentRecords.REMOVED).isEqualTo("removed");

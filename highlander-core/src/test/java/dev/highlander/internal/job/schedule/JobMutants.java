@@ -68,6 +68,7 @@ enum JobMutants implements JobSim.Parts {
     REPLACES_A_LISTED_JOB_DURING_ITS_RUN(Mode.LISTED, "overlaps"),
     FORGETS_THE_QUEUE_AT_A_CRASH(Mode.LISTED, "waited for its turn"),
     TRUSTS_NO_READER(Mode.LISTED, "did not list it"),
+    STAYS_BUSY_WITHOUT_ITS_LOCK(Mode.LISTED_WITHOUT_LOCK, "without its lock"),
     TRUSTS_ANY_READER(Mode.LISTED_WITH_LOST_TERMS, "twice"),
     PASSES_NO_DOUBT_ON(Mode.LISTED_WITH_LOST_TERMS, "twice");
 
@@ -95,6 +96,16 @@ enum JobMutants implements JobSim.Parts {
                 return JobMutants.this == REPLACES_A_LISTED_JOB_DURING_ITS_RUN
                         ? machine.isStopping()
                         : super.hasEnded(machine);
+            }
+        };
+    }
+
+    @Override
+    public <J> Places<J> places() {
+        return new Places<>() {
+            @Override
+            boolean admitsTicks() {
+                return JobMutants.this == STAYS_BUSY_WITHOUT_ITS_LOCK || super.admitsTicks();
             }
         };
     }

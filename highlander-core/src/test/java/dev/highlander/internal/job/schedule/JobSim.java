@@ -78,6 +78,8 @@ final class JobSim {
         LISTED,
         /** As {@link #LISTED}, and the store may lose all writes of a term that has crashed. */
         LISTED_WITH_LOST_TERMS,
+        /** As {@link #LISTED}, but most terms lose their lock, and then last until no run is open. */
+        LISTED_WITHOUT_LOCK,
         /** Only orderly stops. */
         ORDERLY,
         ORDERLY_WITHOUT_STORE,
@@ -93,7 +95,7 @@ final class JobSim {
         }
 
         boolean hasList() {
-            return this == LISTED || this == LISTED_WITH_LOST_TERMS;
+            return this == LISTED || this == LISTED_WITH_LOST_TERMS || this == LISTED_WITHOUT_LOCK;
         }
 
         boolean hasSkew() {
@@ -117,6 +119,10 @@ final class JobSim {
 
         default Roster roster() {
             return new Roster();
+        }
+
+        default <J> Places<J> places() {
+            return new Places<>();
         }
 
         default ListResumePoint listResumePoint(long token, OptionalLong previous) {
@@ -456,6 +462,10 @@ final class JobSim {
     private void fault() {
         SimulatedTerm term = holder;
         if (term == null || now < term.node.frozenUntil || now >= CALM) {
+            return;
+        }
+        if (mode == Mode.LISTED_WITHOUT_LOCK && chance(95)) {
+            term.outlastLock();
             return;
         }
         if (mode == Mode.CROWDED && chance(60)) {

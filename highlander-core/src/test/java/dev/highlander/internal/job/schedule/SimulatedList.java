@@ -25,13 +25,14 @@ final class SimulatedList {
     private final JobSim sim;
     private final SimulatedTerm term;
     private final Roster roster;
-    private final Places<Runner> places = new Places<>();
+    private final Places<Runner> places;
     private final Map<String, Runner> runners = new LinkedHashMap<>();
 
     SimulatedList(JobSim sim, SimulatedTerm term, long token, OptionalLong previous) {
         this.sim = sim;
         this.term = term;
         this.roster = sim.parts.roster();
+        this.places = sim.parts.places();
         this.resumePoint = sim.parts.listResumePoint(token, previous);
         places.limit(LIMIT);
     }
@@ -79,6 +80,9 @@ final class SimulatedList {
     }
 
     boolean lacksPlace(Runner runner) {
+        if (term.lacksLockAndRunsNoReader()) {
+            places.lockLost();
+        }
         return places.holdsBack(runner, runner.machine, true, term.node.clock());
     }
 

@@ -41,6 +41,7 @@ final class SimulatedTerm {
     private final SimulatedList list;
     private long doubtedUntil;
     private long interruptedUntil;
+    private long lockLostAt = NEVER;
     private boolean isStopping;
     private boolean isPaused;
     private boolean isOver;
@@ -102,6 +103,23 @@ final class SimulatedTerm {
     void interrupt(long millis) {
         interruptedUntil = Math.max(interruptedUntil, Math.min(sim.now + millis, JobSim.CALM));
         node.after(interruptedUntil - sim.now, this::wake);
+    }
+
+    /** The term goes on under its reservation. */
+    void outlastLock() {
+        lockLostAt = Math.min(lockLostAt, sim.now);
+        wake();
+    }
+
+    /** Whether the list is to be told, as in {@code ListedJobs}. */
+    boolean lacksLockAndRunsNoReader() {
+        return lockLostAt != NEVER && runners.getFirst().run == null;
+    }
+
+    private void stopIfOutlasted() {
+        if (lockLostAt != NEVER && !hasEnded() && runners.stream().allMatch(each -> each.machine.isAtRest())) {
+            stop(false);
+        }
     }
 
     void doubtStore() {
@@ -171,6 +189,9 @@ final class SimulatedTerm {
     void checkForStalls() {
         if (isHeld() && sim.now > Math.max(doubtedUntil, interruptedUntil) && !isStopping && !isOver) {
             runners.forEach(Runner::checkForStall);
+            stopIfOutlasted();
+            // Two runs may hang for 100 s, one after the other, and the store may be down.
+            sim.check(hasEnded() || sim.now - 300 * SECOND < lockLostAt, "a busy list stays without its lock");
         }
     }
 

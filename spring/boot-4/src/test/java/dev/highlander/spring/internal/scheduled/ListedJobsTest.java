@@ -65,6 +65,8 @@ class ListedJobsTest extends ScheduledFixture {
                     assertThat(highlander.history())
                             .map(JobStatus::schedule)
                             .contains("0 0 3 L * * Europe/Berlin", "off");
+                    assertThat(highlander.runNow("reports", "wrong", TIMEOUT).detail())
+                            .contains("0 3 * * *");
                 });
     }
 
