@@ -46,11 +46,11 @@ public final class MessageCodec {
 
     /** Writes each word as its {@code toString()}, so pass only texts, keys, numbers and booleans. */
     public static String message(String first, Object... words) {
-        List<String> encoded = new ArrayList<>(List.of(first));
+        StringBuilder text = new StringBuilder(first);
         for (Object word : words) {
-            encoded.add(URLEncoder.encode(word.toString(), StandardCharsets.UTF_8));
+            text.append(' ').append(URLEncoder.encode(word.toString(), StandardCharsets.UTF_8));
         }
-        return String.join(" ", encoded);
+        return text.toString();
     }
 
     /** Returns the word for a constant: its name in lower case. So renaming such a constant changes the format. */
