@@ -9,8 +9,11 @@ import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.WeakHashMap;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -25,17 +28,9 @@ final class HikariBag {
 
     private static final int FREE = 0;
 
-    /** Empty for another pool, if this version of HikariCP has other fields, or if its module hides them. */
-    private static final ClassValue<Optional<HikariBag>> OF_CLASS = new ClassValue<>() {
-        @Override
-        protected Optional<HikariBag> computeValue(Class<?> type) {
-            try {
-                return KnownPool.of(type) == KnownPool.HIKARI ? Optional.of(new HikariBag(type)) : Optional.empty();
-            } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
-                return Optional.empty();
-            }
-        }
-    };
+    /** With a {@code ClassValue}, the pool of an application server would keep each undeployed application in memory. */
+    private static final Map<DataSource, Optional<HikariBag>> OF_POOLS =
+            Collections.synchronizedMap(new WeakHashMap<>());
 
     interface Detacher<T> {
         T detach(Work<T> work) throws SQLException;
@@ -72,6 +67,21 @@ final class HikariBag {
                 .getMethod("elapsedMillis", long.class);
     }
 
+    /** Null for another pool, if this version of HikariCP has other fields, or if its module hides them. */
+    private static @Nullable HikariBag of(DataSource source) {
+        return KnownPool.of(source.getClass()) == KnownPool.HIKARI
+                ? OF_POOLS.computeIfAbsent(source, HikariBag::read).orElse(null)
+                : null;
+    }
+
+    private static Optional<HikariBag> read(DataSource source) {
+        try {
+            return Optional.of(new HikariBag(source.getClass()));
+        } catch (ReflectiveOperationException | RuntimeException | LinkageError _) {
+            return Optional.empty();
+        }
+    }
+
     private static Field field(Class<?> type, String name) throws NoSuchFieldException {
         Field field = type.getDeclaredField(name);
         field.setAccessible(true);
@@ -83,7 +93,7 @@ final class HikariBag {
      * once, because another thread may take it.
      */
     static boolean offersAtOnce(DataSource source) {
-        HikariBag fields = OF_CLASS.get(source.getClass()).orElse(null);
+        HikariBag fields = of(source);
         try {
             Object pool = fields == null ? null : fields.poolOfSource.get(source);
             return fields != null && pool != null && !fields.maySuspend.getBoolean(source) && fields.offersAtOnce(pool);
@@ -159,7 +169,7 @@ final class HikariBag {
     }
 
     private static @Nullable ThreadLocal<List<Object>> listsOf(DataSource source) {
-        HikariBag fields = OF_CLASS.get(source.getClass()).orElse(null);
+        HikariBag fields = of(source);
         try {
             Object pool = fields == null ? null : fields.poolOfSource.get(source); // null until the pool has started
             return fields == null || pool == null ? null : fields.recentListsOf(pool);
