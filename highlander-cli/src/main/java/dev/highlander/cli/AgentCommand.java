@@ -155,7 +155,7 @@ final class AgentCommand extends LockServiceCommand {
             return entered.isAbsolute() && !entered.equals(real) && Files.isSameFile(entered, real)
                     ? entered.resolve(given)
                     : given;
-        } catch (IOException | InvalidPathException e) {
+        } catch (IOException | InvalidPathException _) {
             return given;
         }
     }

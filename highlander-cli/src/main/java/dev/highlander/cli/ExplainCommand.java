@@ -185,7 +185,7 @@ final class ExplainCommand extends LockServiceCommand {
             long asked = System.nanoTime();
             try {
                 var _ = locks.holder(PROBE).toCompletableFuture().get(10, TimeUnit.SECONDS);
-            } catch (ExecutionException | TimeoutException e) {
+            } catch (ExecutionException | TimeoutException _) {
                 return null;
             }
             best = Math.min(best, System.nanoTime() - asked);

@@ -84,7 +84,7 @@ final class ManPage {
                     if (where == null) {
                         item(names(option), meaning);
                     } else if (!option.usageHelp() && !option.versionHelp()) {
-                        before.computeIfAbsent(where, name -> new ArrayList<>()).add(option.longestName());
+                        before.computeIfAbsent(where, _ -> new ArrayList<>()).add(option.longestName());
                     }
                 });
         before.forEach((where, names) -> {

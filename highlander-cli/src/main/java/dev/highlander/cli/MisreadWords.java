@@ -44,7 +44,7 @@ final class MisreadWords {
         try {
             given = List.of(
                     Files.readString(COMMAND_LINE, StandardCharsets.ISO_8859_1).split("\0", -1));
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Optional.empty(); // This system has no /proc.
         }
         Charset charset = Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8"));

@@ -77,8 +77,8 @@ final class PageCommand extends LockServiceCommand {
             server.add(request -> routes.answer(request)
                     .or(() -> Optional.of(CompletableFuture.completedFuture(Reply.error(404, "The page is at /.")))));
             CompletableFuture<Integer> ends = new CompletableFuture<>();
-            Signals.handle("TERM", signal -> ends.complete(ExitStatus.OK));
-            Signals.handle("INT", signal -> ends.complete(ExitStatus.OK));
+            Signals.handle("TERM", _ -> ends.complete(ExitStatus.OK));
+            Signals.handle("INT", _ -> ends.complete(ExitStatus.OK));
             out.println("The page is at " + server.address() + "/");
             out.flush();
             return ends.join();

@@ -77,7 +77,7 @@ final class PrepareCommand implements Callable<Integer> {
     private static void load(String name) {
         try {
             Class.forName(name, false, PrepareCommand.class.getClassLoader());
-        } catch (ClassNotFoundException | LinkageError e) {
+        } catch (ClassNotFoundException | LinkageError _) {
             // The class needs a library that is missing, so no command will load it either.
         }
     }

@@ -71,8 +71,7 @@ final class WhereCommand extends LockServiceCommand {
         // The successor of a run without its lock answers too, as long as it settles.
         boolean runs = entry.orElseThrow().state() == KeyDirectory.State.RUNNING;
         Predicate<Location> isHolder = answer -> !runs || answer.token().isPresent();
-        Visit<Optional<Location>> locate =
-                (nodes, notes, timeout) -> Requester.locate(nodes, wanted, timeout, isHolder);
+        Visit<Optional<Location>> locate = (nodes, _, timeout) -> Requester.locate(nodes, wanted, timeout, isHolder);
         Optional<Location> location = onlyAddress ? client.talk(locate) : client.talkOr(Optional.empty(), locate);
         Optional<String> address = location.flatMap(Location::address).map(URI::toString);
         if (!onlyAddress) {

@@ -99,7 +99,7 @@ public final class Schedule {
 
     /** Makes a schedule with one tick in each term of the key, for work that every new holder has to do. */
     public static Schedule oncePerTerm() {
-        return new Schedule(Kind.TERM, "once per term", after -> Optional.empty(), Duration.ZERO, true);
+        return new Schedule(Kind.TERM, "once per term", _ -> Optional.empty(), Duration.ZERO, true);
     }
 
     private static Schedule interval(Kind kind, String word, Duration length) {

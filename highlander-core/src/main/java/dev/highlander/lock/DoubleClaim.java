@@ -53,7 +53,7 @@ final class DoubleClaim implements Claim, Claimant {
         present = hold;
         try {
             hold.claim.complete(service.apply(key, hold));
-        } catch (IllegalStateException e) { // the service is closed
+        } catch (IllegalStateException _) { // the service is closed
             hold.release();
         }
         if (withdrawn) {

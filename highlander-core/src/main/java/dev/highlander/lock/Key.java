@@ -89,7 +89,7 @@ public sealed interface Key {
             }
             try {
                 return parse(seen);
-            } catch (IllegalArgumentException e) {
+            } catch (IllegalArgumentException _) {
                 return this; // the normal form is not a valid key, e.g. if the text is all invisible
             }
         }

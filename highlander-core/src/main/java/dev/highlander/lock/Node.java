@@ -56,12 +56,12 @@ public record Node(String name, UUID run) {
             if (!own.isEmpty()) {
                 return own;
             }
-        } catch (IOException e) {
+        } catch (IOException _) {
             // Not on Linux.
         }
         try {
             return InetAddress.getLocalHost().getHostName();
-        } catch (UnknownHostException e) {
+        } catch (UnknownHostException _) {
             return "localhost";
         }
     }

@@ -46,7 +46,7 @@ public interface Notes {
     default CompletionStage<Optional<Map<String, String>>> load() {
         CompletableFuture<Optional<Map<String, String>>> loaded = new CompletableFuture<>();
         Subscription subscription = listen(notes -> loaded.complete(Optional.of(notes)));
-        return loaded.whenComplete((notes, failure) -> subscription.close());
+        return loaded.whenComplete((_, _) -> subscription.close());
     }
 
     /**

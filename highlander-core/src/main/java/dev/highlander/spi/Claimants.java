@@ -44,7 +44,7 @@ public final class Claimants {
      * @param released gets the number of each hold that is released, on the worker thread
      */
     public Claimants(Agenda work, Agenda telling, LongConsumer withdrawn, LongConsumer released) {
-        this(work::execute, telling::execute, withdrawn, (ending, hold) -> released.accept(hold));
+        this(work::execute, telling::execute, withdrawn, (_, hold) -> released.accept(hold));
     }
 
     /**

@@ -30,7 +30,7 @@ public final class Closing {
     public static void await(CompletableFuture<?> finished, CompletableFuture<List<Key>> unreleased, Lease lease) {
         long end = Time.plus(Time.system().nanos(), lease.nanos());
         List<Key> held =
-                waitFor(finished.handle((ok, e) -> List.<Key>of()).applyToEither(unreleased, keys -> keys), end);
+                waitFor(finished.handle((_, _) -> List.<Key>of()).applyToEither(unreleased, keys -> keys), end);
         refuseIfHeld(held == null ? List.of() : held);
         waitFor(finished, end);
     }
@@ -59,9 +59,9 @@ public final class Closing {
             while (true) {
                 try {
                     return future.get(end - Time.system().nanos(), TimeUnit.NANOSECONDS);
-                } catch (InterruptedException e) {
+                } catch (InterruptedException _) {
                     interrupted = true;
-                } catch (TimeoutException | ExecutionException e) {
+                } catch (TimeoutException | ExecutionException _) {
                     return null;
                 }
             }

@@ -216,8 +216,8 @@ public final class ChildRun {
             timers.at(soon, () -> time.fork(spec.id() + "-log", () -> logEnding(why)));
             timers.at(killAt, kill);
             timers.at(Time.plus(killAt, TIMEOUT_NANOS), () -> tell(() -> listener.broken(ignoredKill(why))));
-            var _ = ending.ended().whenComplete((exit, broken) -> timers.close());
-        } catch (Throwable t) { // no thread is available that could kill the child later
+            var _ = ending.ended().whenComplete((_, _) -> timers.close());
+        } catch (Throwable _) { // no thread is available that could kill the child later
             kill.run();
         }
     }
@@ -297,10 +297,10 @@ public final class ChildRun {
     private void listen(Child started) {
         AtomicReference<@Nullable CompletionStage<Exit>> ended = new AtomicReference<>();
         listen("ended()", () -> ended.set(Objects.requireNonNull(started.ended(), "no stage")));
-        listen("stuck()", () -> started.stuck().whenComplete((ok, broken) -> tell("stuck()", broken, listener::stuck)));
+        listen("stuck()", () -> started.stuck().whenComplete((_, broken) -> tell("stuck()", broken, listener::stuck)));
         listen(
                 "started()",
-                () -> started.started().whenComplete((ok, broken) -> tell("started()", broken, listener::started)));
+                () -> started.started().whenComplete((_, broken) -> tell("started()", broken, listener::started)));
         CompletionStage<Exit> end = ended.get();
         if (end != null) { // last, so that a child that has already ended reports its start first
             listen(
@@ -420,7 +420,7 @@ public final class ChildRun {
         }
         try {
             time.fork(spec.id() + suffix, order);
-        } catch (Throwable t) { // no thread is available
+        } catch (Throwable _) { // no thread is available
             order.run();
         }
     }
@@ -428,7 +428,7 @@ public final class ChildRun {
     private static boolean isPrompt(Child present) {
         try {
             return present.isPrompt();
-        } catch (Throwable t) {
+        } catch (Throwable _) {
             return false;
         }
     }
@@ -468,7 +468,7 @@ public final class ChildRun {
                 owns = owns || one.owns(thread);
             }
             return owns;
-        } catch (Throwable t) { // at worst, a child waits for itself until it is killed
+        } catch (Throwable _) { // at worst, a child waits for itself until it is killed
             return false;
         }
     }

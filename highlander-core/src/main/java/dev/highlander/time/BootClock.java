@@ -69,7 +69,7 @@ final class BootClock {
         try {
             Path file = Path.of(UPTIME);
             return Files.getAttribute(file, "unix:dev").equals(Files.getAttribute(Path.of("/proc"), "unix:dev"));
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException _) {
             return false;
         }
     }
@@ -78,7 +78,7 @@ final class BootClock {
         try (InputStream in = new FileInputStream(UPTIME)) { // not a channel, which an interrupt would close
             String text = new String(in.readNBytes(64), StandardCharsets.US_ASCII);
             return OptionalLong.of((long) (Double.parseDouble(text.substring(0, text.indexOf(' '))) * 1e9));
-        } catch (IOException | RuntimeException | OutOfMemoryError e) {
+        } catch (IOException | RuntimeException | OutOfMemoryError _) {
             return OptionalLong.empty();
         }
     }

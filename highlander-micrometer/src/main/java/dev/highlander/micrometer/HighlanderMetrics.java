@@ -111,7 +111,7 @@ public final class HighlanderMetrics implements SingletonListener, AutoCloseable
                 .register(registry);
         Optional<Lease> lease = locks.guarantee().lease();
         double nanos = lease.orElse(Lease.DEFAULT).nanos();
-        lease.ifPresent(any -> ofNode.millis(
+        lease.ifPresent(_ -> ofNode.millis(
                 "highlander.lease",
                 "The lease: how long this node may work without an answer from the lock service",
                 () -> nanos / 1e6));
@@ -142,7 +142,7 @@ public final class HighlanderMetrics implements SingletonListener, AutoCloseable
                     .add(singleton);
             transitionsOf(singleton.key()).opened();
         }
-        singleton.closed().whenComplete((exit, broken) -> {
+        singleton.closed().whenComplete((_, _) -> {
             synchronized (keys) {
                 KeyMeters meters = keys.get(singleton.key());
                 if (meters != null && meters.removeAndIsLast(singleton)) {
@@ -166,7 +166,7 @@ public final class HighlanderMetrics implements SingletonListener, AutoCloseable
 
     @GuardedBy("keys")
     private Transitions transitionsOf(Key key) {
-        return transitions.computeIfAbsent(key, any -> new Transitions(ofNode.part("key", key.toString())));
+        return transitions.computeIfAbsent(key, _ -> new Transitions(ofNode.part("key", key.toString())));
     }
 
     /** Stops listening to the lock service, and removes the gauges. */

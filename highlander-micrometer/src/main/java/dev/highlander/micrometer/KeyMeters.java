@@ -118,7 +118,7 @@ final class KeyMeters {
     void add(Singleton singleton) {
         open.add(singleton);
         for (JobStatus job : singleton.jobs()) {
-            List<Singleton> ofJob = owners.computeIfAbsent(job.name(), any -> new CopyOnWriteArrayList<>());
+            List<Singleton> ofJob = owners.computeIfAbsent(job.name(), _ -> new CopyOnWriteArrayList<>());
             ofJob.add(singleton);
             jobs.computeIfAbsent(job.name(), name -> new JobMeters(meters, time, () -> shownOf(ofJob), name));
         }

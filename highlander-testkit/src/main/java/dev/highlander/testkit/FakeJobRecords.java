@@ -70,7 +70,7 @@ final class FakeJobRecords implements JobRecords {
             if (!texts.getOrDefault(id, "").equals(expected)) {
                 return false;
             }
-            texts.compute(id, (same, old) -> text.isEmpty() ? null : text);
+            texts.compute(id, (_, _) -> text.isEmpty() ? null : text);
             return true;
         }
     }

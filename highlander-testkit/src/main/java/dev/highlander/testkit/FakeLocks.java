@@ -73,7 +73,7 @@ public final class FakeLocks implements Locks {
     private int claimed;
 
     @GuardedBy("this")
-    private Consumer<Key> onWithdraw = key -> {};
+    private Consumer<Key> onWithdraw = _ -> {};
 
     @GuardedBy("this")
     private final Map<Key, String> others = new HashMap<>();
@@ -469,7 +469,7 @@ public final class FakeLocks implements Locks {
         public void withdraw() {
             Consumer<Key> before;
             synchronized (FakeLocks.this) {
-                before = withdrawn ? key -> {} : onWithdraw;
+                before = withdrawn ? _ -> {} : onWithdraw;
             }
             before.accept(key);
             synchronized (FakeLocks.this) {

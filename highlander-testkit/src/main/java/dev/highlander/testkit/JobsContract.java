@@ -150,8 +150,8 @@ abstract class JobsContract extends ContractBase {
                         run -> runs.add(
                                 "tick " + Duration.between(midnight, run.tick()).toMinutes()))
                 .catchUp(Duration.ofDays(1));
-        JobSpec strict = JobSpec.of("strict", hourly, run -> runs.add("too late"));
-        JobSpec marker = JobSpec.of("marker", Schedule.oncePerTerm(), run -> runs.add("started"));
+        JobSpec strict = JobSpec.of("strict", hourly, _ -> runs.add("too late"));
+        JobSpec marker = JobSpec.of("marker", Schedule.oncePerTerm(), _ -> runs.add("started"));
 
         for (int i = 0; i < nodes.size(); i++) {
             var _ = records(nodes.get(i));
@@ -178,14 +178,13 @@ abstract class JobsContract extends ContractBase {
     }
 
     private static <T> T with(Class<T> type, T real, String method, Supplier<Object> result) {
-        return type.cast(Proxy.newProxyInstance(
-                type.getClassLoader(), new Class<?>[] {type}, (self, called, values) -> {
-                    try {
-                        return called.getName().equals(method) ? result.get() : called.invoke(real, values);
-                    } catch (InvocationTargetException e) {
-                        throw e.getTargetException();
-                    }
-                }));
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (_, called, values) -> {
+            try {
+                return called.getName().equals(method) ? result.get() : called.invoke(real, values);
+            } catch (InvocationTargetException e) {
+                throw e.getTargetException();
+            }
+        }));
     }
 
     @Test

@@ -129,7 +129,7 @@ public abstract class LocksContract extends ExclusionContract {
         for (Locks locks : opened) {
             try {
                 locks.close();
-            } catch (StuckChildException e) {
+            } catch (StuckChildException _) {
                 // The test has left a hold unreleased, and has made its own assertions about it.
             }
         }
@@ -347,7 +347,7 @@ public abstract class LocksContract extends ExclusionContract {
         withdrawn.withdraw();
         awaitHeard(heard, condition -> condition.phase() != Condition.Phase.READY);
         assertThat(claimed.heard()).isEmpty();
-        locks.holder(key("anything")).exceptionally(unreachable -> Optional.empty());
+        locks.holder(key("anything")).exceptionally(_ -> Optional.empty());
         outage.end();
 
         claimed.awaitStartable();

@@ -191,7 +191,7 @@ public final class ManualTime implements Time, AutoCloseable {
         while (!closed && work.isEmpty() && !isTimerDue()) {
             try {
                 wait();
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 // Only foreign code interrupts this thread. Go on.
             }
         }

@@ -274,7 +274,7 @@ abstract class MessagesContract extends NotesContract {
                 if (receipt.outcome() != Receipt.Outcome.NOT_DONE) {
                     return receipt;
                 }
-            } catch (LocksUnavailableException e) {
+            } catch (LocksUnavailableException _) {
                 // If this lasts, the last attempt reports it.
             }
         }

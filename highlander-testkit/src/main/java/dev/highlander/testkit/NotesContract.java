@@ -44,7 +44,7 @@ abstract class NotesContract extends JobsContract {
         String id = UUID.randomUUID().toString();
         await(notes(open("writer")).keep(id, "a note"));
 
-        List<Map<String, String>> toldBefore = await(reader.load().thenApply(loaded -> List.copyOf(told)));
+        List<Map<String, String>> toldBefore = await(reader.load().thenApply(_ -> List.copyOf(told)));
         assertThat(toldBefore).contains(Map.of(id, "a note"));
     }
 

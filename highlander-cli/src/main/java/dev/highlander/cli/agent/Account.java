@@ -23,7 +23,7 @@ public record Account(String name, String uid, String gid, String home) {
             String uid = Files.getAttribute(self, "unix:uid").toString();
             String gid = Files.getAttribute(self, "unix:gid").toString();
             return named(uid, environment).orElse(new Account(uid, uid, gid, "/"));
-        } catch (IOException | UnsupportedOperationException e) { // a system without /proc can still check a file
+        } catch (IOException | UnsupportedOperationException _) { // a system without /proc can still check a file
             return new Account(System.getProperty("user.name"), "", "", System.getProperty("user.home"));
         }
     }
@@ -63,7 +63,7 @@ public record Account(String name, String uid, String gid, String home) {
             return Program.endsWithin(lookup, LOOKUP_SECONDS)
                     ? List.of(new String(lookup.getInputStream().readAllBytes(), StandardCharsets.UTF_8).split(":", -1))
                     : List.of();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return List.of();
         }
     }

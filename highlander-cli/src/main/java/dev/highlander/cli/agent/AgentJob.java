@@ -178,7 +178,7 @@ final class AgentJob implements ScheduledCommand.Listener {
         JobSpec spec = JobSpec.of(job.key().toString(), timing.schedule(), task)
                 .retries(timing.retries(), timing.retryPause())
                 .overlap(timing.overlap())
-                .errorHandler((run, failure) -> {}); // the task has told the user
+                .errorHandler((_, _) -> {}); // the task has told the user
         spec = timing.timeLimit().map(spec::timeLimit).orElse(spec);
         spec = timing.catchUp().map(spec::catchUp).orElse(spec);
         return highlander

@@ -24,7 +24,7 @@ record JobNarrator(Narrator narrator, String program, boolean isDaemon) implemen
                     STUCK_TIMEOUT,
                     () -> Highlander.find(change.key())
                             .filter(singleton -> singleton.state() == State.STUCK)
-                            .ifPresent(singleton -> narrator.warn(
+                            .ifPresent(_ -> narrator.warn(
                                     program
                                             + " was killed and has not ended. It may hang in the kernel, on a network file system for example.",
                                     details)));

@@ -101,7 +101,7 @@ final class NoticeSender {
             if (!offer(channel, start)) {
                 failed(channel, "Too many earlier notifications are still waiting to be sent.");
             }
-        } catch (OutOfMemoryError e) {
+        } catch (OutOfMemoryError _) {
             failed(channel, "No thread is available.");
         }
     }
@@ -111,7 +111,7 @@ final class NoticeSender {
         if (queue == null) {
             threads.computeIfAbsent(
                             channel.setting,
-                            any -> Daemons.pool(16, Duration.ofSeconds(10), Daemons.factory("highlander-notice")))
+                            _ -> Daemons.pool(16, Duration.ofSeconds(10), Daemons.factory("highlander-notice")))
                     .execute(() -> sendAll(channel, start));
             waiting.put(channel, new ArrayDeque<>());
             return true;
@@ -178,7 +178,7 @@ final class NoticeSender {
             while (!waiting.isEmpty() && end - System.nanoTime() > 0) {
                 TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
         waiting.keySet().forEach(channel -> failed(channel, "The agent ends."));

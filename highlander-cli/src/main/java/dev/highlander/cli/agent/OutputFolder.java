@@ -55,7 +55,7 @@ public record OutputFolder(Path directory, Namespace namespace) implements Outpu
             return read(key, 20)
                     .map(start -> new String(start, StandardCharsets.US_ASCII).replaceFirst("(?s)\\D.*", "-"))
                     .orElse("");
-        } catch (IOException e) {
+        } catch (IOException _) {
             return ""; // the write replaces this file, or reports the reason
         }
     }
@@ -102,7 +102,7 @@ public record OutputFolder(Path directory, Namespace namespace) implements Outpu
     private Optional<byte[]> read(Key key, int max) throws IOException {
         try (InputStream in = Files.newInputStream(file(key), LinkOption.NOFOLLOW_LINKS)) {
             return Optional.of(in.readNBytes(max));
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return Optional.empty();
         }
     }

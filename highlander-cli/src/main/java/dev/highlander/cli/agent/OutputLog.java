@@ -42,7 +42,7 @@ public final class OutputLog {
     /** Returns false if the reader is too slow for this line. */
     boolean offer(String key, String line) {
         int size = line.length() + OVERHEAD;
-        AtomicInteger own = waitingCharsByKey.computeIfAbsent(key, any -> new AtomicInteger());
+        AtomicInteger own = waitingCharsByKey.computeIfAbsent(key, _ -> new AtomicInteger());
         int max = own.get() < FEW_CHARS ? 2 * MAX_WAITING_CHARS : MAX_WAITING_CHARS;
         if (waitingChars.get() + size > max) {
             room().join();

@@ -99,7 +99,7 @@ final class OutputWriter {
         if (problem != null || !isReachable.getAsBoolean()) {
             return CompletableFuture.completedFuture(null);
         }
-        return flushes.computeIfAbsent(key, any -> {
+        return flushes.computeIfAbsent(key, _ -> {
             thread.execute(() -> attempt(this::writeFlushes));
             return new CompletableFuture<>();
         });
@@ -219,7 +219,7 @@ final class OutputWriter {
     private static long tokenOf(String version) {
         try {
             return Long.parseLong(version.replaceFirst("-.*", ""));
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             return Long.MIN_VALUE; // there is no output, or it is damaged
         }
     }

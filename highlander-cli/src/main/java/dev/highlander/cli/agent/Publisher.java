@@ -51,7 +51,7 @@ final class Publisher {
     private final Object marking = new Object();
 
     /** Is prepared beforehand, because the answer must precede that to the roll call. */
-    private volatile Function<String, List<String>> answers = call -> List.of();
+    private volatile Function<String, List<String>> answers = _ -> List.of();
 
     private volatile Optional<Listing> prepared = Optional.empty();
 
@@ -103,7 +103,7 @@ final class Publisher {
 
     void follow(Transition change) {
         if (keys.follow(change)) {
-            once(areKeysDue, PAUSE_MILLIS, () -> tryToStoreKeys(failure -> jobsChanged()));
+            once(areKeysDue, PAUSE_MILLIS, () -> tryToStoreKeys(_ -> jobsChanged()));
         }
     }
 

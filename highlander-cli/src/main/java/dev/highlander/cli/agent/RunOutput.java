@@ -58,7 +58,7 @@ final class RunOutput extends OutputStream {
 
     /** Call this once, when the run has ended. */
     CompletableFuture<Copy> finish() {
-        return closed.completeOnTimeout(null, TIMEOUT_SECONDS, TimeUnit.SECONDS).thenApply(done -> take());
+        return closed.completeOnTimeout(null, TIMEOUT_SECONDS, TimeUnit.SECONDS).thenApply(_ -> take());
     }
 
     private synchronized Copy take() {

@@ -140,12 +140,12 @@ final class ScheduledCommand implements JobTask, Notice.Listener {
         CompletableFuture<Exit> detached = new CompletableFuture<>();
         Child child = start(run, job.keepsBackground() ? detached::complete : null);
         CompletableFuture<Exit> ended = child.ended().toCompletableFuture();
-        var _ = CompletableFuture.anyOf(ended, detached).whenComplete((exit, thrown) -> woken.complete(null));
+        var _ = CompletableFuture.anyOf(ended, detached).whenComplete((_, _) -> woken.complete(null));
         try {
             if (!agentEnds) {
                 woken.get();
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             // Core asks for the stop, and records its reason: the time limit, or a lost key.
         }
         Exit exit = detached.getNow(null);
@@ -206,7 +206,7 @@ final class ScheduledCommand implements JobTask, Notice.Listener {
             ended.get(
                     why == StopReason.LOST ? Math.min(graceNanos, lease.nanos() * 3 / 10) : graceNanos,
                     TimeUnit.NANOSECONDS);
-        } catch (InterruptedException | TimeoutException e) {
+        } catch (InterruptedException | TimeoutException _) {
             child.kill(term.isHeld() ? why : StopReason.LOST);
         }
     }

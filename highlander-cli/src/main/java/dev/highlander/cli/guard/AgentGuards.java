@@ -34,8 +34,8 @@ public final class AgentGuards {
     private final SharedScan scan = new SharedScan();
     private Map<String, String> environment = Map.of();
     private Duration margin = Duration.ZERO;
-    private volatile Enclosures kind = cookie -> Enclosure.NONE;
-    private Consumer<String> warnings = text -> {};
+    private volatile Enclosures kind = _ -> Enclosure.NONE;
+    private Consumer<String> warnings = _ -> {};
     private final Map<Trust, SharedGuard> present = new EnumMap<>(Trust.class);
 
     private enum Trust {

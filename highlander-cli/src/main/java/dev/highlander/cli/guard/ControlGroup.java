@@ -132,7 +132,7 @@ record ControlGroup(Path home, Path directory) implements Enclosure {
         try {
             return Files.readAllLines(directory.resolve("cgroup.events"), StandardCharsets.US_ASCII)
                     .contains("populated 0");
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return true; // the guard has removed the group
         } catch (IOException e) {
             LOG.log(Level.WARNING, "Highlander can't tell whether the control group " + directory + " is empty.", e);

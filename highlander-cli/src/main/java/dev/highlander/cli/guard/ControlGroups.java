@@ -69,7 +69,7 @@ record ControlGroups(Path home) implements Enclosures {
         ControlGroup group = new ControlGroup(home, home.resolve(PREFIX + name));
         try {
             Files.createDirectory(group.directory());
-        } catch (IOException e) {
+        } catch (IOException _) {
             throw new IOException("this user may not make a control group in " + home);
         }
         if (!Files.isWritable(group.directory().resolve("cgroup.kill"))) {

@@ -28,7 +28,7 @@ enum GuardChoice {
                 case NAMESPACE -> PidNamespaces.open(environment);
                 case PORTABLE -> PortableEnclosures.open(environment);
                 case AUTO -> Enclosures.strongest(environment);
-                case NONE -> cookie -> Enclosure.NONE;
+                case NONE -> _ -> Enclosure.NONE;
             };
         } catch (IOException e) {
             throw refused(e);

@@ -47,7 +47,7 @@ final class GuardProcess {
         this.ownSession = ownSession;
         // Wait for the reader first: the guard's last answer may explain its exit.
         this.ended = process.onExit()
-                .thenCompose(exited -> heard.completeOnTimeout(null, LAST_WORDS_MILLIS, TimeUnit.MILLISECONDS))
+                .thenCompose(_ -> heard.completeOnTimeout(null, LAST_WORDS_MILLIS, TimeUnit.MILLISECONDS))
                 .thenRun(() -> able.complete("unable it ended at once"));
         Time.system().fork(NAME, () -> read(answers));
     }
@@ -85,7 +85,7 @@ final class GuardProcess {
         String answer;
         try {
             answer = able.get(Program.START_SECONDS, TimeUnit.SECONDS);
-        } catch (ExecutionException | TimeoutException e) {
+        } catch (ExecutionException | TimeoutException _) {
             answer = "unable it does not answer";
         }
         if (!answer.equals("able") && !answer.startsWith("able ")) {

@@ -101,7 +101,7 @@ final class GuardedChild implements Child, SignalForwarder.Target {
     private void beside(String what, Runnable work) {
         try {
             thread(what, work);
-        } catch (OutOfMemoryError e) { // no thread is available
+        } catch (OutOfMemoryError _) { // no thread is available
             work.run();
         }
     }
@@ -198,7 +198,7 @@ final class GuardedChild implements Child, SignalForwarder.Target {
             try {
                 tree.process().waitFor();
                 return;
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 // Keep waiting: no other thread cleans up after the command.
             }
         }

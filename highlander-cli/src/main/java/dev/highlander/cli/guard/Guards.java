@@ -32,7 +32,7 @@ public final class Guards implements Listen.Guard, GuardSupply {
     private final Key key;
     private final GuardChoice choice;
     private final Map<String, String> environment;
-    private volatile Enclosures enclosures = cookie -> Enclosure.NONE;
+    private volatile Enclosures enclosures = _ -> Enclosure.NONE;
     /** Completes when the first guard has tested its tools. It has the narrator, or null if there is no guard. */
     private final CompletableFuture<@Nullable Narrator> started = new CompletableFuture<>();
 
@@ -160,7 +160,7 @@ public final class Guards implements Listen.Guard, GuardSupply {
             throw FailedException.usage("There is no guard here, since " + why.getMessage()
                     + ", and without one --ready-when can't wait for a line. Let it wait for a port or a command.");
         }
-        enclosures = cookie -> Enclosure.NONE;
+        enclosures = _ -> Enclosure.NONE;
         next = Guard.NOBODY;
     }
 
@@ -230,7 +230,7 @@ public final class Guards implements Listen.Guard, GuardSupply {
                     TimeUnit.SECONDS.sleep(1);
                 }
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

@@ -119,7 +119,7 @@ final class MarkedProcesses {
                     ? Set.of()
                     : new HashSet<>(Arrays.asList(
                             read(PROC.resolve("2/task/2/children")).strip().split(" ", -1)));
-        } catch (IOException e) { // no such process, or a kernel without such lists
+        } catch (IOException _) { // no such process, or a kernel without such lists
             return Set.of();
         }
     }
@@ -143,7 +143,7 @@ final class MarkedProcesses {
                         .findFirst()
                         .orElse("");
             }
-        } catch (IOException | UncheckedIOException e) {
+        } catch (IOException | UncheckedIOException _) {
             return "";
         }
     }
@@ -151,7 +151,7 @@ final class MarkedProcesses {
     private static String readOrEmpty(Path file) {
         try {
             return read(file);
-        } catch (IOException e) {
+        } catch (IOException _) {
             return "";
         }
     }
@@ -164,7 +164,7 @@ final class MarkedProcesses {
         try {
             String[] fields = fields(PROC.resolve(Long.toString(process.pid())));
             return !isEnded(fields) || isWithoutMainThread(fields);
-        } catch (IOException e) {
+        } catch (IOException _) {
             return process.isAlive();
         }
     }

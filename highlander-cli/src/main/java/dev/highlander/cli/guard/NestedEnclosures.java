@@ -87,7 +87,7 @@ final class NestedEnclosures {
                     .merge(MarkedProcesses.VARIABLE, cookie + OpenRuns.suffix(run), (own, all) -> own + "," + all);
             try {
                 starts.lockInterruptibly();
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
                 throw new InterruptedIOException("its start was cancelled");
             }

@@ -122,7 +122,7 @@ final class PidNamespaces implements Enclosures {
                         Process process = started.get();
                         outside = process;
                         return process;
-                    } catch (InterruptedException e) {
+                    } catch (InterruptedException _) {
                         interrupted = true; // keep waiting, or the process would run unobserved
                     }
                 }

@@ -49,7 +49,7 @@ final class PortableEnclosures implements Enclosures {
                             .map(Path::toAbsolutePath)
                             .orElse(null),
                     limit());
-        } catch (IOException e) {
+        } catch (IOException _) {
             return new PortableEnclosures(null, UNLIMITED);
         }
     }
@@ -113,7 +113,7 @@ final class PortableEnclosures implements Enclosures {
         try {
             List<String> words = List.of(String.valueOf(prlimit), "--pid", own, "--locks=" + value + ":");
             return Program.succeeds(words, Program.START_SECONDS) && limit().equals(value);
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }
@@ -130,7 +130,7 @@ final class PortableEnclosures implements Enclosures {
     private static boolean keepsUser() {
         try {
             return Files.readString(STATUS, StandardCharsets.ISO_8859_1).contains("\nNoNewPrivs:\t1\n");
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

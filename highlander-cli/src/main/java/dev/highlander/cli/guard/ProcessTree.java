@@ -82,7 +82,7 @@ final class ProcessTree {
     private Set<ProcessHandle> members() {
         try {
             return enclosure.members();
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException _) {
             return Set.of(); // rest() lists them again, and logs the error
         }
     }

@@ -36,12 +36,12 @@ record ConfigFile(Path path, Properties values, String source) {
         file.refuseOtherForms(text);
         try {
             file.values.load(new StringReader(text));
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             throw file.unusable("it has a \\u that is not followed by four hexadecimal digits; write \\\\ for a \\");
         } catch (IOException e) {
             throw new UncheckedIOException("Reading a string in memory failed unexpectedly.", e);
         }
-        file.values.replaceAll((name, value) -> value.toString().strip()); // "relay " would be another key
+        file.values.replaceAll((_, value) -> value.toString().strip()); // "relay " would be another key
         file.refuseUnknown(known);
         return file;
     }

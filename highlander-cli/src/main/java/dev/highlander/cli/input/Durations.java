@@ -35,9 +35,9 @@ public final class Durations {
             Duration duration = DurationSyntax.parse(text);
             long _ = duration.toNanos(); // Throws on overflow: the library counts in nanoseconds.
             return duration;
-        } catch (DateTimeParseException e) {
+        } catch (DateTimeParseException _) {
             throw refusal(text, "is not a duration." + REMEDY);
-        } catch (NumberFormatException | ArithmeticException e) {
+        } catch (NumberFormatException | ArithmeticException _) {
             throw refusal(text, "is too long. Write less than 292 years.");
         }
     }

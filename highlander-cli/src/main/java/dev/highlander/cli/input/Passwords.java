@@ -49,7 +49,7 @@ public final class Passwords {
         String named = environment.getOrDefault(FILE_VARIABLE, "");
         try {
             return named.isBlank() ? Path.of(System.getProperty("user.home"), ".pgpass") : Path.of(named.strip());
-        } catch (InvalidPathException e) {
+        } catch (InvalidPathException _) {
             throw FailedException.usage("The value of " + FILE_VARIABLE + " is not a file name. Correct it.");
         }
     }
@@ -60,7 +60,7 @@ public final class Passwords {
             return attributes.isRegularFile()
                     && attributes.permissions().stream()
                             .anyMatch(each -> !each.name().startsWith("OWNER_"));
-        } catch (IOException | UnsupportedOperationException e) {
+        } catch (IOException | UnsupportedOperationException _) {
             return false; // The file is missing, or this system has no POSIX permissions.
         }
     }
@@ -81,7 +81,7 @@ public final class Passwords {
                         + " has a password, and users other than its owner can read it. Run chmod 600 on it (or 640 if"
                         + " root owns it)" + otherwise + ".");
             }
-        } catch (IOException | UnsupportedOperationException e) {
+        } catch (IOException | UnsupportedOperationException _) {
             return; // This system has no POSIX permissions.
         }
     }

@@ -104,7 +104,7 @@ public final class Settings {
 
     /** Returns settings in which every option has its default. */
     public static Settings none() {
-        return new Settings(warning -> {});
+        return new Settings(_ -> {});
     }
 
     /**
@@ -241,7 +241,7 @@ public final class Settings {
         }
         try {
             return ConfigFile.read(Path.of(path), known, shown(CONFIG));
-        } catch (InvalidPathException e) {
+        } catch (InvalidPathException _) {
             throw FailedException.usage("The name of the configuration file has a NUL character. Remove it.");
         }
     }

@@ -49,7 +49,7 @@ record CronLine(String schedule, String user, String options, String script, Lis
     static String possibleUser(String line) {
         try {
             return parse(line, true).user;
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return "";
         }
     }

@@ -71,7 +71,7 @@ public record CronSurroundings(
         List<Path> files = new ArrayList<>(List.of(folder.resolve("limits.conf")));
         try (Stream<Path> more = Files.list(folder.resolve("limits.d"))) {
             more.filter(file -> file.toString().endsWith(".conf")).forEach(files::add);
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The folder is optional.
         }
         return files.stream().flatMap(CronSurroundings::lines).anyMatch(line -> !line.matches("\\s*(#.*)?"));
@@ -80,7 +80,7 @@ public record CronSurroundings(
     private static Stream<String> lines(Path file) {
         try {
             return Files.readString(file, ISO_8859_1).lines();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Stream.empty(); // Each of these files is optional.
         }
     }

@@ -50,7 +50,7 @@ public record CrontabImport(String yaml, List<String> remarks) {
         protected Key read(String text) {
             try {
                 return Values.machineKey(text);
-            } catch (IllegalArgumentException e) {
+            } catch (IllegalArgumentException _) {
                 throw Durations.refusal(text, "is not a name for a shared key. Give one such as billing.");
             }
         }

@@ -177,7 +177,7 @@ final class JobEntry {
                 zone,
                 hashed(get(Setting.TIME_LIMIT).filter(limit -> !limit.isZero())),
                 retries,
-                hashed(get(Setting.RETRY_PAUSE).filter(pause -> retries > 0).orElse(Values.STANDARD.retryPause())),
+                hashed(get(Setting.RETRY_PAUSE).filter(_ -> retries > 0).orElse(Values.STANDARD.retryPause())),
                 catchUp(),
                 hashed(get(Setting.OVERLAP).orElse(Values.STANDARD.overlap())),
                 hashed(get(Setting.STARTED_BY_ANYBODY).orElse(false)),

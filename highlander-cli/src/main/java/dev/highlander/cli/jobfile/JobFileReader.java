@@ -241,7 +241,7 @@ final class JobFileReader {
             RootOnly.problem(file)
                     .ifPresent(problem -> errors.add(
                             line, "The environment file " + PrintableText.escaped(file.toString()) + " " + problem));
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The file may exist only on other machines, or later. Each start checks it again.
         }
     }

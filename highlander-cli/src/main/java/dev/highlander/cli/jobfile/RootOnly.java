@@ -85,7 +85,7 @@ public final class RootOnly {
                         .map(line -> line.split(" ", -1))
                         .filter(words -> words.length > 5
                                 && words[4].replace("\\040", " ").equals(directory.toString()))
-                        .reduce((covered, top) -> top)
+                        .reduce((_, top) -> top)
                         .filter(words -> words[5].matches("ro(,.*)?"))
                         .isPresent();
     }

@@ -91,7 +91,7 @@ final class Setting<T> {
     }
 
     private static <T> Setting<T> pair(String name, Scope scope, Function<Yaml.Pair, T> reader) {
-        return new Setting<>(name, scope, (given, errors) -> reader.apply(given));
+        return new Setting<>(name, scope, (given, _) -> reader.apply(given));
     }
 
     private static <T> Setting<T> text(String name, Scope scope, Function<String, T> reader) {

@@ -51,7 +51,7 @@ final class YamlSyntax {
                                             + " *. Put the value in quotes."));
         } catch (MarkedYamlEngineException e) {
             throw explain(e);
-        } catch (YamlEngineException | IllegalArgumentException e) {
+        } catch (YamlEngineException | IllegalArgumentException _) {
             throw new Refusal(
                     Errors.WHOLE_FILE,
                     "The file is not valid YAML. Check its \\ escapes, and lines that begin with a percent sign.");

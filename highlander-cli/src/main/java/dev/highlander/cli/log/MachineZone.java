@@ -37,7 +37,7 @@ public final class MachineZone {
                             (Files.isSymbolicLink(file) ? Files.readSymbolicLink(file) : file).toString())
                     .filter(zone -> fitsRules(zone, rules));
             return linked.isPresent() ? linked : copied(rules, root.resolve("usr/share/zoneinfo"));
-        } catch (IOException | InvalidPathException e) {
+        } catch (IOException | InvalidPathException _) {
             return Optional.empty();
         }
     }

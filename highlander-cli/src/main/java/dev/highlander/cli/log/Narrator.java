@@ -176,7 +176,7 @@ public final class Narrator implements AutoCloseable {
         boolean interrupted = Thread.interrupted();
         try {
             thread.awaitTermination(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             interrupted = true;
         } finally {
             if (interrupted) {

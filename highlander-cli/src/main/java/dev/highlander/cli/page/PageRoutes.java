@@ -96,7 +96,7 @@ final class PageRoutes implements StatusServer.Routes {
                         .log(System.Logger.Level.ERROR, "A request of the page has failed.", bug);
                 return Reply.error(500, "The request has failed because of a bug. The log has the details.");
             });
-        } catch (RejectedExecutionException e) {
+        } catch (RejectedExecutionException _) {
             return completedFuture(Reply.error(
                     429,
                     MAX_AT_ONCE
@@ -118,7 +118,7 @@ final class PageRoutes implements StatusServer.Routes {
                     && Set.of("action", "name", "to", "job").containsAll(fields.keySet())) {
                 return page.request(fields.get("action"), fields.get("name"), fields.get("to"), fields.get("job"));
             }
-        } catch (JacksonException e) {
+        } catch (JacksonException _) {
             // The reply below says what a body must be.
         }
         return Reply.error(

@@ -66,7 +66,7 @@ final class Drivers {
     private static boolean hasDriver(String url) {
         try {
             return DriverManager.getDriver(url) != null;
-        } catch (SQLException e) {
+        } catch (SQLException _) {
             return false;
         }
     }
@@ -86,7 +86,7 @@ final class Drivers {
                     DriverManager.registerDriver(new Loaded(driver));
                     return true;
                 }
-            } catch (ServiceConfigurationError | SQLException e) {
+            } catch (ServiceConfigurationError | SQLException _) {
                 // A driver for another database may lack a library.
             }
         }
@@ -100,7 +100,7 @@ final class Drivers {
             for (Path jar : sorted) {
                 jars.add(jar.toUri().toURL());
             }
-        } catch (IOException e) {
+        } catch (IOException _) {
             return new URL[0]; // The caller reports the missing driver.
         }
         return jars.toArray(URL[]::new);

@@ -108,7 +108,7 @@ public final class LockServiceClient {
             Object number =
                     Files.readAttributes(directory, BasicFileAttributes.class).fileKey();
             return number == null ? directory.toString() : number.toString();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return directory.toString();
         }
     }
@@ -144,7 +144,7 @@ public final class LockServiceClient {
         return ask(access -> {
             try {
                 return access.withMessages(visit);
-            } catch (UnsupportedOperationException e) {
+            } catch (UnsupportedOperationException _) {
                 return otherwise;
             }
         });

@@ -239,7 +239,7 @@ public final class LockServiceOptions extends Settings.Aware {
 
     /** Returns the lock service for a node that runs no command. It opens no port, even if the URL says so. */
     public LockServiceClient place(Map<String, String> environment, NodeOptions how) {
-        return place(environment, how, Listen.OFF, configured -> Listen.OFF);
+        return place(environment, how, Listen.OFF, _ -> Listen.OFF);
     }
 
     /**

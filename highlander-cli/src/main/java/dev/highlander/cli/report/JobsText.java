@@ -101,7 +101,7 @@ public final class JobsText {
                     .filter(run -> !latest(job).equals(Optional.of(run)))
                     .ifPresent(run -> labels.put(lastFailure(job, run), List.of()));
             job.problem()
-                    .ifPresent(why -> labels.computeIfAbsent(": " + why, any -> new ArrayList<>())
+                    .ifPresent(why -> labels.computeIfAbsent(": " + why, _ -> new ArrayList<>())
                             .add(job.label()));
         }
         return labels.entrySet().stream()

@@ -40,7 +40,7 @@ public final class StatusViews implements StatusSource {
                 || only.get().normal().equals(key.normal())
                 || reading.isListedAs().test(only.get(), key);
         verdict = Verdict.of(reading, verdict).only(isWanted);
-        similar = only.filter(any -> verdict.keys().isEmpty())
+        similar = only.filter(_ -> verdict.keys().isEmpty())
                 .map(key -> similar(key, reading))
                 .orElse("");
         List<JobFiles.Job> files = reading.files().jobs().stream()

@@ -75,13 +75,13 @@ final class WorkTimes {
 
     private List<Row> rows() {
         Optional<Duration> budget = guarantee.lease().map(WorkTimes::stopBudget);
-        Optional<Duration> halt = budget.filter(any -> guarantee.neverTwo());
+        Optional<Duration> halt = budget.filter(_ -> guarantee.neverTwo());
         Duration release = guarantee.lease().map(Lease::length).orElse(Duration.ZERO);
         return List.of(
                 new Row("crashMillis", "Takeover after a kill", it -> takeover(Mishap.CRASH, it)),
                 new Row("hangMillis", "Takeover after a freeze", it -> takeover(Mishap.HANG, it)),
                 new Row("graceMillis", "Grace in a shutdown", it -> Optional.of(it.grace)),
-                new Row("graceOnLossMillis", "Time to stop after a lost key", it -> budget.map(any -> it.graceOnLoss)),
+                new Row("graceOnLossMillis", "Time to stop after a lost key", it -> budget.map(_ -> it.graceOnLoss)),
                 new Row("haltMillis", "The JVM halts if that stop takes", it -> halt.map(it.haltDelay::plus)),
                 new Row(
                         "longestStopMillis",

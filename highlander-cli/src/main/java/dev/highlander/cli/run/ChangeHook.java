@@ -203,7 +203,7 @@ public final class ChangeHook {
         thread.shutdown();
         try {
             thread.awaitTermination(MAX_WAIT.toSeconds(), TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

@@ -22,7 +22,7 @@ final class ControllingTerminal {
                     !fields[4].equals("0"),
                     fields[5].equals(fields[2]),
                     fields[3].equals(Long.toString(ProcessHandle.current().pid())));
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException _) {
             return new State(false, false, false); // this system has no /proc
         }
     }

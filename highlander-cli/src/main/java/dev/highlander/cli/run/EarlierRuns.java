@@ -67,12 +67,12 @@ record EarlierRuns(
     /** Like {@link #done}, for a node that stands by. An agent never releases the key, so only its record shows its success. */
     Optional<String> doneByScheduler(Key key) {
         try {
-            JobRecord record = new CommandRuns(store, key, Optional.of(window), warning -> {}).read();
+            JobRecord record = new CommandRuns(store, key, Optional.of(window), _ -> {}).read();
             return new OncePer(window, tick)
                     .doneBy(record, Optional.empty(), Instant.now())
-                    .filter(success -> CommandRuns.isScheduled(record))
+                    .filter(_ -> CommandRuns.isScheduled(record))
                     .map(this::needless);
-        } catch (LocksUnavailableException e) {
+        } catch (LocksUnavailableException _) {
             return Optional.empty(); // the holder of the key reports this
         }
     }

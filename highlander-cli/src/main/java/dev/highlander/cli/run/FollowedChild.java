@@ -37,7 +37,7 @@ final class FollowedChild extends DelegatingChild {
 
     FollowedChild(Child command, Follower follower) {
         super(command);
-        command.started().thenCompose(up -> follower.started()).thenRun(() -> {
+        command.started().thenCompose(_ -> follower.started()).thenRun(() -> {
             if (!command.ended().toCompletableFuture().isDone()) {
                 started.complete(null);
             }
@@ -49,8 +49,7 @@ final class FollowedChild extends DelegatingChild {
                 // Composed, so that a follower that throws does not block the end.
                 var followed = CompletableFuture.completedFuture(exit)
                         .thenCompose(end -> follower.ended(end, Optional.ofNullable(asked)));
-                var _ = CompletableFuture.anyOf(followed, timeIsUp)
-                        .whenComplete((done, failed) -> ended.complete(exit));
+                var _ = CompletableFuture.anyOf(followed, timeIsUp).whenComplete((_, _) -> ended.complete(exit));
             }
         });
     }

@@ -85,7 +85,7 @@ final class HttpPort {
             try {
                 selector.select(key -> talk(key, replies), LOOK_MILLIS);
                 accept();
-            } catch (IOException e) {
+            } catch (IOException _) {
                 LockSupport.parkNanos(PAUSE_NANOS);
             }
             for (Client client : List.copyOf(clients)) {
@@ -133,9 +133,9 @@ final class HttpPort {
             } else if (client.reply != null) {
                 key.interestOps(0);
                 client.deadline = System.nanoTime() + MAX_WAIT_NANOS;
-                var _ = client.reply.whenComplete((reply, failure) -> selector.wakeup());
+                var _ = client.reply.whenComplete((_, _) -> selector.wakeup());
             }
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException _) {
             close(client);
         }
     }
@@ -156,7 +156,7 @@ final class HttpPort {
         clients.remove(client);
         try {
             client.channel.close();
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The connection is gone either way.
         }
     }

@@ -132,7 +132,7 @@ final class IfFree {
                             .filter(listed ->
                                     entry.key().equals(key) || listed.node().equals(holder.node()))
                             .isPresent());
-        } catch (LocksUnavailableException e) {
+        } catch (LocksUnavailableException _) {
             return true; // the server may allow no second connection
         }
     }
@@ -140,7 +140,7 @@ final class IfFree {
     private static Optional<Holder> holder(Locks locks, Key key) throws InterruptedException {
         try {
             return locks.holder(key).toCompletableFuture().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
-        } catch (ExecutionException | TimeoutException e) {
+        } catch (ExecutionException | TimeoutException _) {
             return Optional.empty(); // the next look asks again
         }
     }

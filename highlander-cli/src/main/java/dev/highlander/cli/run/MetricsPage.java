@@ -32,7 +32,7 @@ public final class MetricsPage {
     }
 
     public void counter(String name, String description, LongSupplier value) {
-        FunctionCounter.builder(name, this, page -> value.getAsLong())
+        FunctionCounter.builder(name, this, _ -> value.getAsLong())
                 .description(description)
                 .register(registry);
     }

@@ -106,7 +106,7 @@ public final class Run {
         Thread hook = new Thread(this::onSignal, "highlander-shutdown");
         try {
             Runtime.getRuntime().addShutdownHook(hook);
-        } catch (IllegalStateException e) {
+        } catch (IllegalStateException _) {
             return ExitStatus.OK; // a signal was faster: the JVM ends with its status
         }
         FirstConnection firstConnection = new FirstConnection(connectTimeout);
@@ -136,7 +136,7 @@ public final class Run {
         Exit exit = closed.join();
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
-        } catch (IllegalStateException e) {
+        } catch (IllegalStateException _) {
             return ExitStatus.OK; // the hook ends the JVM
         }
         end(exit, OutputTap.forEver());
@@ -219,7 +219,7 @@ public final class Run {
         }
         try {
             started.close();
-        } catch (StuckChildException e) {
+        } catch (StuckChildException _) {
             // The narrator has reported this. The command got SIGKILL, and ends when the kernel lets it.
         }
         Exit exit = started.closed().toCompletableFuture().join();

@@ -207,7 +207,7 @@ public final class RunRecorder {
             // A hold outlasts an outage of less than a lease, so the outcome has to outlast it too.
             Duration outage = locks.guarantee()
                     .lease()
-                    .filter(any -> term.isHeld())
+                    .filter(_ -> term.isHeld())
                     .map(Lease::length)
                     .orElse(Duration.ZERO);
             Duration timeout = succeeded && earlier != null ? Collections.max(List.of(TIMEOUT, outage)) : outage;

@@ -93,7 +93,7 @@ public final class ServiceManager {
             LOG.log(Level.DEBUG, "{0} {1} ended with status {2}.", TOOL, message, status);
         } catch (IOException e) {
             LOG.log(Level.WARNING, TOOL + " can't be started.", e);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

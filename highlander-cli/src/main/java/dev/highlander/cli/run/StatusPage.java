@@ -80,7 +80,7 @@ final class StatusPage implements SingletonListener, StatusServer.Page {
         fields.put("leaseMillis", lease.map(Duration::toMillis).orElse(null));
         fields.put("standstill", singleton.flatMap(Singleton::standstill).orElse(null));
         singleton.flatMap(Singleton::labelProblem).ifPresent(why -> fields.put("labelProblem", Health.fields(why)));
-        singleton.filter(Singleton::isHoldInterrupted).ifPresent(any -> fields.put("interrupted", true));
+        singleton.filter(Singleton::isHoldInterrupted).ifPresent(_ -> fields.put("interrupted", true));
         fields.put("health", health());
         fields.put("lockService", Health.fields(locks.condition()));
         return fields;

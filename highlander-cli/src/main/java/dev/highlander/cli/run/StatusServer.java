@@ -36,7 +36,7 @@ public final class StatusServer {
 
     private final HttpPort port;
     private volatile @Nullable Pages pages;
-    private volatile Routes addedRoutes = request -> Optional.empty();
+    private volatile Routes addedRoutes = _ -> Optional.empty();
 
     /** Routes that come before this server's own. They must not block, and return empty for the requests of others. */
     public interface Routes {

@@ -11,7 +11,7 @@ public interface Surroundings {
     /** Gives a process that has just started the variables that its builder must not have, and closes the pipe to its input. */
     @FunctionalInterface
     interface EnvironmentFeed {
-        EnvironmentFeed NOTHING = (process, given) -> process.getOutputStream().close();
+        EnvironmentFeed NOTHING = (process, _) -> process.getOutputStream().close();
 
         /** The variables of the builder are {@code given}, and take precedence. */
         void to(Process process, Map<String, String> given) throws IOException;

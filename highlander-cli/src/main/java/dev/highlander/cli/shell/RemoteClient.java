@@ -29,7 +29,7 @@ public record RemoteClient(String program) {
         Map<RemoteClient, List<String>> callers = new LinkedHashMap<>();
         for (var job : commandsByJob.entrySet()) {
             for (RemoteClient client : calledBy(job.getValue())) {
-                callers.computeIfAbsent(client, any -> new ArrayList<>()).add(job.getKey());
+                callers.computeIfAbsent(client, _ -> new ArrayList<>()).add(job.getKey());
             }
         }
         return callers.entrySet().stream()

@@ -77,7 +77,7 @@ public final class KeyCollisionWatch {
             }
         });
         locks.listen(this::note);
-        locks.listenToChecks(check -> {
+        locks.listenToChecks(_ -> {
             if (locks.condition().phase() == Condition.Phase.READY && takeNews()) {
                 applications.keysChanged();
             }

@@ -24,9 +24,9 @@ public final class ConnectorInstance {
             return PARAMETER
                     .matcher(jdbcUrl)
                     .results()
-                    .reduce((earlier, later) -> later)
+                    .reduce((_, later) -> later)
                     .map(found -> URLDecoder.decode(found.group(1), UTF_8));
-        } catch (IllegalArgumentException brokenEscape) {
+        } catch (IllegalArgumentException _) {
             return Optional.empty();
         }
     }

@@ -45,7 +45,7 @@ public final class PgQueryMode implements AutoCloseable {
                     .orElseThrow();
             set(executor, wanted);
             return new PgQueryMode(executor, before);
-        } catch (ReflectiveOperationException | RuntimeException e) {
+        } catch (ReflectiveOperationException | RuntimeException _) {
             return UNCHANGED;
         }
     }
@@ -60,7 +60,7 @@ public final class PgQueryMode implements AutoCloseable {
             executor.getClass()
                     .getMethod("setPreferQueryMode", mode.getDeclaringClass())
                     .invoke(executor, mode);
-        } catch (NoSuchMethodException e) {
+        } catch (NoSuchMethodException _) {
             Field field = executor.getClass().getSuperclass().getDeclaredField("preferQueryMode");
             field.setAccessible(true);
             field.set(executor, mode);

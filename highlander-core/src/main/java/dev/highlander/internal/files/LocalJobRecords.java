@@ -89,7 +89,7 @@ public final class LocalJobRecords implements JobRecords, KeyShelf {
     }
 
     private Map<String, String> texts(TextFolder from, Collection<String> ids) {
-        Map<String, String> texts = from.readOrMark(ids, (file, e) -> {
+        Map<String, String> texts = from.readOrMark(ids, (_, e) -> {
             if (e instanceof FileSystemException) { // the file can't be opened, and may be intact
                 throw unavailable(e);
             }

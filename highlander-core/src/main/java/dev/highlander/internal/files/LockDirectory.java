@@ -65,7 +65,7 @@ public final class LockDirectory {
     private static List<String> mounts() {
         try {
             return Files.readAllLines(Path.of("/proc/self/mountinfo"), StandardCharsets.ISO_8859_1);
-        } catch (IOException e) {
+        } catch (IOException _) {
             return List.of(); // this is not Linux
         }
     }
@@ -132,7 +132,7 @@ public final class LockDirectory {
                         : new FileAttribute<?>[0];
         try {
             Files.createDirectory(directory, ours);
-        } catch (FileAlreadyExistsException e) {
+        } catch (FileAlreadyExistsException _) {
             // Created earlier. The caller checks whether it belongs to this user.
         }
     }

@@ -263,7 +263,7 @@ public final class LockFile {
                     && open.isOpen()
                     && Objects.equals(identity, identity(path))
                     && !uninterrupted(() -> Windows.isReplaced(path, open));
-        } catch (NoSuchFileException | Unusable e) {
+        } catch (NoSuchFileException | Unusable _) {
             return false;
         }
     }
@@ -304,9 +304,9 @@ public final class LockFile {
             channel = opened;
             isReadOnly = onlyReads;
             return opened;
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return null;
-        } catch (AccessDeniedException e) {
+        } catch (AccessDeniedException _) {
             throw denied();
         }
     }
@@ -318,12 +318,12 @@ public final class LockFile {
             Sharing.withWriters(Files.createFile(unfinished));
             try {
                 Files.createLink(path, unfinished);
-            } catch (UnsupportedOperationException | FileSystemException e) {
+            } catch (UnsupportedOperationException | FileSystemException _) {
                 openForGood(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE); // some file systems have no links
             }
-        } catch (FileAlreadyExistsException e) {
+        } catch (FileAlreadyExistsException _) {
             // Another process was faster.
-        } catch (AccessDeniedException e) {
+        } catch (AccessDeniedException _) {
             throw denied();
         } finally {
             Files.deleteIfExists(unfinished);
@@ -357,7 +357,7 @@ public final class LockFile {
     private static @Nullable FileLock tryLock(FileChannel open, long position, boolean shared) throws IOException {
         try {
             return uninterrupted(() -> open.tryLock(position, 1, shared));
-        } catch (OverlappingFileLockException e) {
+        } catch (OverlappingFileLockException _) {
             return null; // another class loader in this JVM has the lock
         }
     }

@@ -79,7 +79,7 @@ public record LockRecord(long token, Optional<String> namespace, String key, Str
                     values.getOrDefault("node", ""),
                     Long.parseLong(values.getOrDefault("pid", "")),
                     Instant.parse(values.getOrDefault("since", "")));
-        } catch (NumberFormatException | DateTimeException e) {
+        } catch (NumberFormatException | DateTimeException _) {
             return null;
         }
     }

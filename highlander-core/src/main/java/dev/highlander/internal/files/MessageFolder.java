@@ -63,13 +63,13 @@ public final class MessageFolder {
         List<String> unseen =
                 names.stream().filter(name -> !seen.contains(name)).toList();
         seen = new HashSet<>(names);
-        return List.copyOf(texts.read(unseen, (file, e) -> {}).values());
+        return List.copyOf(texts.read(unseen, (_, _) -> {}).values());
     }
 
     private void delete(String name) {
         try {
             texts.write(name, "");
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The file belongs to another user.
         }
     }
@@ -79,7 +79,7 @@ public final class MessageFolder {
         try {
             long sent = Long.parseLong(name.substring(0, name.indexOf('-')));
             return Math.abs(micros(now) - sent) > KEPT.toNanos() / 1000;
-        } catch (NumberFormatException | StringIndexOutOfBoundsException e) {
+        } catch (NumberFormatException | StringIndexOutOfBoundsException _) {
             return true; // Highlander did not write this file
         }
     }

@@ -64,7 +64,7 @@ final class Sharing {
     private static void attempt(Change change) {
         try {
             change.make();
-        } catch (IOException e) {
+        } catch (IOException _) {
             // Only root may make all changes. A user who is left out reports that as a problem.
         }
     }

@@ -56,7 +56,7 @@ public final class TextFolder {
             Files.createDirectory(folder); // not the parent, which may have been moved away
             Sharing.withReaders(folder);
             forceNames(folder.resolveSibling("."));
-        } catch (FileAlreadyExistsException e) {
+        } catch (FileAlreadyExistsException _) {
             // An earlier write has created the folder.
         }
     }
@@ -93,7 +93,7 @@ public final class TextFolder {
                 force(unfinished, StandardOpenOption.WRITE);
             }
             Windows.retrying(() -> Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE));
-        } catch (AtomicMoveNotSupportedException e) {
+        } catch (AtomicMoveNotSupportedException _) {
             Files.move(unfinished, file, StandardCopyOption.REPLACE_EXISTING);
         } finally {
             Files.deleteIfExists(unfinished); // a sticky folder refuses the move over another user's file
@@ -103,7 +103,7 @@ public final class TextFolder {
     private static void forceNames(Path directory) throws IOException {
         try {
             force(directory, StandardOpenOption.READ);
-        } catch (AccessDeniedException e) {
+        } catch (AccessDeniedException _) {
             // Windows can't open a directory.
         }
     }
@@ -125,7 +125,7 @@ public final class TextFolder {
         for (String name : names()) {
             try {
                 Files.setLastModifiedTime(folder.resolve(name + SUFFIX), FileTime.from(now));
-            } catch (IOException e) {
+            } catch (IOException _) {
                 // Another node has deleted the file, or it belongs to another user.
             }
         }
@@ -139,7 +139,7 @@ public final class TextFolder {
                 String name = file.getFileName().toString();
                 names.add(name.substring(0, name.length() - SUFFIX.length()));
             }
-        } catch (NoSuchFileException | NotDirectoryException e) {
+        } catch (NoSuchFileException | NotDirectoryException _) {
             return names; // nobody has written anything yet
         }
         names.sort(null);
@@ -153,7 +153,7 @@ public final class TextFolder {
     Map<String, String> readOrMark(Collection<String> names, BiConsumer<Path, IOException> unreadable) {
         Map<String, String> texts = new LinkedHashMap<>();
         for (String name : names) {
-            texts.putAll(read(List.of(name), unreadable.andThen((file, e) -> texts.put(name, UNREADABLE))));
+            texts.putAll(read(List.of(name), unreadable.andThen((_, _) -> texts.put(name, UNREADABLE))));
         }
         return texts;
     }
@@ -165,7 +165,7 @@ public final class TextFolder {
             Path file = folder.resolve(name + SUFFIX);
             try {
                 texts.put(name, Windows.retrying(() -> read(file)));
-            } catch (NoSuchFileException e) {
+            } catch (NoSuchFileException _) {
                 // Another node has deleted it.
             } catch (IOException e) {
                 unreadable.accept(file, e); // the other texts are still read

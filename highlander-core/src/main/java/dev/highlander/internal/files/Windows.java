@@ -42,7 +42,7 @@ final class Windows {
             try (probe) {
                 again.tryLock(position, 1, true);
                 return true;
-            } catch (OverlappingFileLockException e) {
+            } catch (OverlappingFileLockException _) {
                 return false;
             }
         }
@@ -64,7 +64,7 @@ final class Windows {
                 }
                 try {
                     TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
-                } catch (InterruptedException interrupted) {
+                } catch (InterruptedException _) {
                     Thread.currentThread().interrupt();
                     throw e;
                 }

@@ -115,7 +115,7 @@ public class NodeHealth implements AutoCloseable {
             reportOf(singleton)
                     .filter(report ->
                             report.isDamaged() || report.kind() == Kind.UNKNOWN || report.kind() == Kind.FAILED)
-                    .ifPresent(any -> all.addAll(reservations(List.of(singleton))));
+                    .ifPresent(_ -> all.addAll(reservations(List.of(singleton))));
             for (JobStatus job : singleton.jobs()) {
                 job.problem().ifPresent(all::add);
                 listOf(singleton, job.name())
@@ -124,7 +124,7 @@ public class NodeHealth implements AutoCloseable {
                         .ifPresent(failing -> all.add(job.label() + " lists failing jobs: " + failing));
                 stallOf(singleton, job, locks.time().instant())
                         .map(stall -> ": " + stall.sentence)
-                        .or(() -> Optional.of(" is overdue").filter(any -> job.overdue()))
+                        .or(() -> Optional.of(" is overdue").filter(_ -> job.overdue()))
                         .ifPresent(words -> all.add(job.label() + words));
             }
         }

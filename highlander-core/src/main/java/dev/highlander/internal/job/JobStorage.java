@@ -217,7 +217,7 @@ public final class JobStorage {
     private void lookQuietly() {
         try {
             boolean _ = locks.condition().isReached() && isStoredNow();
-        } catch (RuntimeException | Error e) {
+        } catch (RuntimeException | Error _) {
             // No tick waits for this look, and the status still shows why there is no store.
         }
         agenda.execute(this::lookAgain);
@@ -244,9 +244,7 @@ public final class JobStorage {
             Runnable failed,
             BooleanSupplier givesUp,
             Consumer<T> then) {
-        submit(
-                true,
-                new Batchable(change, task(any -> ifWritten, then, failed), firstTry(work, failed, givesUp, then)));
+        submit(true, new Batchable(change, task(_ -> ifWritten, then, failed), firstTry(work, failed, givesUp, then)));
     }
 
     private <T> Runnable firstTry(
@@ -327,7 +325,7 @@ public final class JobStorage {
         }
         try {
             locks.time().fork("highlander-job-records", this::work);
-        } catch (RuntimeException | Error e) { // no thread is available
+        } catch (RuntimeException | Error _) { // no thread is available
             synchronized (this) {
                 working = false;
             }
@@ -360,7 +358,7 @@ public final class JobStorage {
         try {
             return locks.jobRecords() instanceof BatchedWrites store
                     && store.replaceAll(batch.stream().map(Batchable::change).toList());
-        } catch (RuntimeException | Error e) { // the cause may be one record alone, and its own try reports that
+        } catch (RuntimeException | Error _) { // the cause may be one record alone, and its own try reports that
             return false;
         }
     }

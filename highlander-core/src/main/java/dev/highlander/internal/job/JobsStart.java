@@ -51,7 +51,7 @@ public record JobsStart(List<JobSpec> specs, List<OpenJob> open, Shutdown defaul
                 locks.jobRecords().absence().ifPresent(why -> {
                     throw new IllegalStateException(JobLog.listNeedsStore(reader) + " " + why);
                 });
-            } catch (LocksUnavailableException e) {
+            } catch (LocksUnavailableException _) {
                 // A node must be able to start in an outage. If the store turns out to be absent, each reading fails.
             }
         }

@@ -135,7 +135,7 @@ public final class ListReading implements JobList {
     private @Nullable String idOf(@Nullable String name) {
         try {
             return name == null ? null : JobRecord.idOf(key, name);
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return null;
         }
     }

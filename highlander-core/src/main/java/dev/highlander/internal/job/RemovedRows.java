@@ -39,7 +39,7 @@ final class RemovedRows {
     }
 
     void mark(String id) {
-        storage.attempt(false, store -> update(store, id), any -> {}, this::sweepAtNextReading);
+        storage.attempt(false, store -> update(store, id), _ -> {}, this::sweepAtNextReading);
     }
 
     private void sweepAtNextReading() {

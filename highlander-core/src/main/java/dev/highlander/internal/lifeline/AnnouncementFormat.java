@@ -28,7 +28,7 @@ public final class AnnouncementFormat {
             Announcement read = new Announcement(ProcessInstanceId.parse(run), ListenAddress.parse(at));
             latest = new Read(run, at, read);
             return read;
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return null;
         }
     }

@@ -190,7 +190,7 @@ public final class Lifeline {
             if (key.channel() instanceof SocketChannel channel) {
                 try {
                     channel.shutdownOutput();
-                } catch (IOException e) {
+                } catch (IOException _) {
                     // The connection has ended already.
                 }
             }
@@ -294,7 +294,7 @@ public final class Lifeline {
             if (!more) {
                 close(key, caller);
             }
-        } catch (IOException e) {
+        } catch (IOException _) {
             close(key, caller); // a peer that left is not worth a remark
         }
     }
@@ -352,10 +352,10 @@ public final class Lifeline {
         key.cancel();
         try {
             key.channel().close();
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The connection is gone either way.
         }
-        peers.computeIfPresent(caller.peer, (peer, count) -> count > 1 ? count - 1 : null);
+        peers.computeIfPresent(caller.peer, (_, count) -> count > 1 ? count - 1 : null);
     }
 
     private void remark(InetAddress peer, String what) {
@@ -367,7 +367,7 @@ public final class Lifeline {
     private static void say(Consumer<String> to, String what) {
         try {
             to.accept(what);
-        } catch (RuntimeException | Error e) {
+        } catch (RuntimeException | Error _) {
             // The listener has to go on.
         }
     }

@@ -85,7 +85,7 @@ public record ListenAddress(InetAddress address, int port) {
                 InetAddress address =
                         InetAddress.getByName(literal == four ? literal.group(1) : "[" + literal.group(1) + "]");
                 return new ListenAddress(address, Integer.parseInt(literal.group(2)));
-            } catch (UnknownHostException e) {
+            } catch (UnknownHostException _) {
                 // The exception below explains it.
             }
         }

@@ -42,7 +42,7 @@ final class OsRefusal {
                         .close();
             } catch (ConnectException e) {
                 return e.getMessage();
-            } catch (IOException e) {
+            } catch (IOException _) {
                 return null;
             }
         }

@@ -50,7 +50,7 @@ final class PeerReachability {
                     messages.add(message(REACHED, peer));
                 }
             } else {
-                Silence silence = silent.computeIfAbsent(peer, first -> new Silence(now + timeout, false));
+                Silence silence = silent.computeIfAbsent(peer, _ -> new Silence(now + timeout, false));
                 if (now >= silence.reportAt) {
                     silent.put(peer, new Silence(now + timeout, true));
                     messages.add(message(UNREACHED, peer));

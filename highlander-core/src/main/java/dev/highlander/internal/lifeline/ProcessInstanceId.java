@@ -39,7 +39,7 @@ public final class ProcessInstanceId {
         }
         try {
             return new ProcessInstanceId(HexFormat.of().parseHex(hex));
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             throw new IllegalArgumentException("A run id has hexadecimal digits only.");
         }
     }

@@ -56,11 +56,11 @@ public class Route {
             for (InetAddress remote : lookUp(host)) {
                 try {
                     ends.add(localEnd(remote));
-                } catch (IOException | RuntimeException e) {
+                } catch (IOException | RuntimeException _) {
                     // This machine has no route to that address, or lacks its version of IP.
                 }
             }
-        } catch (IOException e) {
+        } catch (IOException _) {
             // Another host of the URL may be known.
         }
         return ends;

@@ -89,7 +89,7 @@ public final class LastingLog implements System.Logger {
     private static boolean isShuttingDown() {
         try {
             return Runtime.getRuntime().removeShutdownHook(Thread.currentThread());
-        } catch (IllegalStateException shuttingDown) { // the JDK has no other way to ask
+        } catch (IllegalStateException _) { // the JDK has no other way to ask
             return true;
         }
     }

@@ -298,7 +298,7 @@ public final class OpenSingleton implements Singleton {
                 try {
                     runner.await(state -> state == State.CLOSED || state == State.STUCK, Long.MAX_VALUE);
                     break;
-                } catch (InterruptedException e) {
+                } catch (InterruptedException _) {
                     interrupted = true; // keep waiting, or the child would be left behind
                 }
             }

@@ -68,7 +68,7 @@ public record SingletonOpener(
             Key key, ChildSpec given, Restarts restarts, @Nullable TreeScope scope, @Nullable OpenSingleton previous) {
         check(given);
         Optional<AgentJobRecipe> ofAgent = recipeOf(given, AgentJobRecipe.class);
-        ofAgent.ifPresent(any -> runtime.hints().copyPauses());
+        ofAgent.ifPresent(_ -> runtime.hints().copyPauses());
         if (hints.label() != null) {
             runtime.refuseSharedLabel(hints.label().name(), key);
         }

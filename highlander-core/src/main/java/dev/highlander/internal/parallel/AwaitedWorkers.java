@@ -72,7 +72,7 @@ public final class AwaitedWorkers {
     private static Stream<String> ownPackages(List<String> calls) {
         return IntStream.of(calls.size(), calls.lastIndexOf("java.lang.reflect.Method.invoke"))
                 .mapToObj(end -> calls.subList(0, Math.max(0, end)))
-                .flatMap(inner -> inner.stream().filter(call -> !call.matches(FRAMEWORK)).reduce((a, b) -> b).stream())
+                .flatMap(inner -> inner.stream().filter(call -> !call.matches(FRAMEWORK)).reduce((_, b) -> b).stream())
                 .map(AwaitedWorkers::rootPackage);
     }
 

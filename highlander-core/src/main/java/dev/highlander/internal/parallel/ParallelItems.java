@@ -211,7 +211,7 @@ public final class ParallelItems {
             return;
         }
         ParallelItems outer = WORKS_FOR.get();
-        try (var loan = lend.apply(term)) {
+        try (var _ = lend.apply(term)) {
             WORKS_FOR.set(this);
             for (Task item = first; item != null; item = takeOrLeave()) {
                 item.run();

@@ -180,7 +180,7 @@ final class Balance {
     private void announce() {
         Map<Peer, List<Integer>> chosen = new LinkedHashMap<>();
         moves.forEach((key, peer) ->
-                chosen.computeIfAbsent(peer, any -> new ArrayList<>()).add(PlacementMessage.hash(key.toString())));
+                chosen.computeIfAbsent(peer, _ -> new ArrayList<>()).add(PlacementMessage.hash(key.toString())));
         machine.name(chosen);
     }
 

@@ -31,7 +31,7 @@ public record DirectorySnapshot(KeyDirectory directory, List<Entry> keys, Roster
         try {
             return new DirectorySnapshot(
                     directory, KeyList.read(directory, false), directory.roster(), Optional.empty());
-        } catch (UnsupportedOperationException e) {
+        } catch (UnsupportedOperationException _) {
             return NONE;
         }
     }

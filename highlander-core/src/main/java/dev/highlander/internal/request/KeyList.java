@@ -45,8 +45,7 @@ public final class KeyList {
     static List<Entry> withoutLookAlikes(List<Entry> entries) {
         Map<Key, List<Entry>> alike = new LinkedHashMap<>();
         for (Entry entry : entries) {
-            alike.computeIfAbsent(entry.key().normal(), key -> new ArrayList<>())
-                    .add(entry);
+            alike.computeIfAbsent(entry.key().normal(), _ -> new ArrayList<>()).add(entry);
         }
         return alike.values().stream()
                 .flatMap(same -> same.size() == 1 ? same.stream() : merged(same))
@@ -68,6 +67,6 @@ public final class KeyList {
                                 entry.key(),
                                 entry.state(),
                                 entry.holder(),
-                                entry.waiting().map(known -> List.copyOf(waiting))));
+                                entry.waiting().map(_ -> List.copyOf(waiting))));
     }
 }

@@ -81,7 +81,7 @@ public final class AbortedSessions {
         Entry entry = new Entry(key.normal());
         try {
             return remember(entry) && hasMetOutage(session) && endWhenConnected(session);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return false;
         } finally {
@@ -158,7 +158,7 @@ public final class AbortedSessions {
         }
         try {
             CompletableFuture.allOf(ends.toArray(new CompletableFuture<?>[0])).get(WAIT_MILLIS, TimeUnit.MILLISECONDS);
-        } catch (ExecutionException | TimeoutException e) {
+        } catch (ExecutionException | TimeoutException _) {
             // The work starts, and the sessions can still end later.
         }
     }

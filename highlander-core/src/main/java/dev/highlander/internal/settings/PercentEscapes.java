@@ -16,7 +16,7 @@ public final class PercentEscapes {
     public static String decode(String text, String subject) {
         try {
             return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
-        } catch (IllegalArgumentException quotesTheText) {
+        } catch (IllegalArgumentException _) {
             throw new IllegalArgumentException(
                     subject + " has a % that is not followed by two hexadecimal digits. Write %25 for a %.");
         }

@@ -35,11 +35,11 @@ public final class TextFile {
             String text =
                     charset(bytes).newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
             return !text.isEmpty() && text.charAt(0) == BYTE_ORDER_MARK ? text.substring(1) : text;
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             throw unusable.apply("there is no such file");
-        } catch (AccessDeniedException e) {
+        } catch (AccessDeniedException _) {
             throw unusable.apply(Files.isDirectory(path) ? "it is a directory" : "this user may not read it");
-        } catch (CharacterCodingException e) {
+        } catch (CharacterCodingException _) {
             throw unusable.apply("it is not UTF-8");
         } catch (IOException e) {
             throw unusable.apply(Files.isDirectory(path) ? "it is a directory" : String.valueOf(e.getMessage()));

@@ -82,7 +82,7 @@ public record UnresolvedVariable(String text, String warning, Optional<String> h
         return Optional.of(new UnresolvedVariable(
                 inPlace.orElse(text),
                 literally + (kind == Kind.URL && inPlace.isEmpty() ? Kind.OTHER : kind).consequence,
-                inPlace.map(any -> contains + ", so this node would not exclude the nodes that have that variable.")));
+                inPlace.map(_ -> contains + ", so this node would not exclude the nodes that have that variable.")));
     }
 
     private static Optional<String> firstIn(String value) {

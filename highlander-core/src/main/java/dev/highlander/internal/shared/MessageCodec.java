@@ -105,7 +105,7 @@ public final class MessageCodec {
                 if (message != null) {
                     messages.add(message);
                 }
-            } catch (IllegalArgumentException | ArithmeticException | IndexOutOfBoundsException e) {
+            } catch (IllegalArgumentException | ArithmeticException | IndexOutOfBoundsException _) {
                 // Too few words, or not a key, a number, a time or an address.
             }
         }

@@ -199,7 +199,7 @@ final class ChildUnderTerm implements Start, ChildRun.Listener {
                 .or(this::lackOfCarrier)
                 .or(scope.stuckChildren()::whyStuck)
                 .or(() -> Optional.of(StuckChildren.describeSlowStop(spec.id()))
-                        .filter(any -> service != null || isComponent()));
+                        .filter(_ -> service != null || isComponent()));
     }
 
     Optional<String> lackOfCarrier() {

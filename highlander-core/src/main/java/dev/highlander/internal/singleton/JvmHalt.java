@@ -50,7 +50,7 @@ public interface JvmHalt {
             public void now() {
                 try {
                     Daemons.shared("highlander-halt", JvmHalt::killAndHalt).start();
-                } catch (OutOfMemoryError e) { // no new thread is available, so halt on this one
+                } catch (OutOfMemoryError _) { // no new thread is available, so halt on this one
                     killAndHalt();
                 }
             }
@@ -60,7 +60,7 @@ public interface JvmHalt {
     private static void startIfPossible(String name, Runnable work) {
         try {
             Daemons.shared(name, work).start();
-        } catch (OutOfMemoryError e) {
+        } catch (OutOfMemoryError _) {
             // No thread is available. The stuck child has been reported, and the halt must follow without a dump.
         }
     }
@@ -78,7 +78,7 @@ public interface JvmHalt {
             Thread killer = Daemons.shared("highlander-kill", RunningCommands::killForGood);
             killer.start();
             killer.join(SEARCH_MILLIS);
-        } catch (OutOfMemoryError | InterruptedException e) { // no thread can limit the time, so wait for nothing
+        } catch (OutOfMemoryError | InterruptedException _) { // no thread can limit the time, so wait for nothing
             RunningCommands.killListed();
         } finally {
             RunningCommands.killWithoutList();

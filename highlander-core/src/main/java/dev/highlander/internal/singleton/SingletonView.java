@@ -175,6 +175,6 @@ public final class SingletonView {
 
     /** Says why an outage would stop the child although it should not. */
     public Optional<UnreservedWarning> exposure() {
-        return reservedHold().filter(any -> state.hasChild()).flatMap(reserving::exposure);
+        return reservedHold().filter(_ -> state.hasChild()).flatMap(reserving::exposure);
     }
 }

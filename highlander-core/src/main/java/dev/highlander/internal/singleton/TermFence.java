@@ -87,7 +87,7 @@ public final class TermFence {
     public static void configure(Locks node, Mode mode, Consumer<TermFence> onNewTerm) {
         SETTINGS.compute(
                         node,
-                        (any, before) -> new Setting(
+                        (_, before) -> new Setting(
                                 mode,
                                 before != null
                                         ? before.onNewTerm

@@ -82,7 +82,7 @@ public final class ThreadTerms {
         Term before = LENT.put(thread, term);
         boolean isNewInDumps = ThreadDump.include(thread);
         return () -> {
-            LENT.compute(thread, (same, lent) -> before);
+            LENT.compute(thread, (_, _) -> before);
             if (isNewInDumps) {
                 ThreadDump.forget(thread);
             }

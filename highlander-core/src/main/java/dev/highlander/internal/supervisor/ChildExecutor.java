@@ -87,13 +87,13 @@ public final class ChildExecutor implements Executor {
         Agenda next;
         try {
             next = time.agenda(name);
-        } catch (Throwable t) { // no thread is available; the next check tries again
+        } catch (Throwable _) { // no thread is available; the next check tries again
             return;
         }
         worker.close(); // its thread ends when the blocked task returns
         worker = next;
         hasWorked = false;
-        waiting.forEach(task -> next.execute(this::next));
+        waiting.forEach(_ -> next.execute(this::next));
     }
 
     public synchronized boolean isCurrent() {

@@ -87,10 +87,10 @@ final class ComponentService implements Service<ManagedComponent> {
         try {
             latestCheck.get(ChildThreads.areSystems(time) ? 0 : MAX_REAL_SECONDS_IN_TESTS, TimeUnit.SECONDS);
             return true;
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return false;
-        } catch (ExecutionException | TimeoutException e) {
+        } catch (ExecutionException | TimeoutException _) {
             return false;
         }
     }

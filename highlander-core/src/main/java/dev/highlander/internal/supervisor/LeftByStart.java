@@ -18,7 +18,7 @@ public record LeftByStart(List<Child> left, Exit exit) implements Child {
         return CompletableFuture.allOf(left.stream()
                         .map(child -> child.ended().toCompletableFuture())
                         .toArray(CompletableFuture<?>[]::new))
-                .thenApply(all -> exit);
+                .thenApply(_ -> exit);
     }
 
     /** Never completes, because the start has failed. */

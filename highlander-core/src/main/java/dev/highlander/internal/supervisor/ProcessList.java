@@ -21,7 +21,7 @@ final class ProcessList {
     ProcessList() {
         for (ProcessHandle process : ProcessHandle.allProcesses().toList()) {
             process.parent()
-                    .ifPresent(parent -> children.computeIfAbsent(parent, none -> new ArrayList<>())
+                    .ifPresent(parent -> children.computeIfAbsent(parent, _ -> new ArrayList<>())
                             .add(process));
         }
     }
@@ -70,7 +70,7 @@ final class ProcessList {
                     }
                 }
             }
-        } catch (IOException | DirectoryIteratorException e) {
+        } catch (IOException | DirectoryIteratorException _) {
             // The process or its thread has ended, or this is not Linux.
         }
         return parent.isAlive() ? found : List.of(); // another process may have the id of a dead one

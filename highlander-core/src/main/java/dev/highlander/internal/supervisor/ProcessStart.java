@@ -64,7 +64,7 @@ public interface ProcessStart {
             Path environment = Path.of("/proc", Long.toString(process.pid()), "environ");
             String variables = new String(Files.readAllBytes(environment), StandardCharsets.ISO_8859_1);
             return marks.stream().anyMatch(mark -> variables.contains(MARK + "=" + mark));
-        } catch (IOException e) { // the process is gone, or belongs to another user
+        } catch (IOException _) { // the process is gone, or belongs to another user
             return false;
         }
     }

@@ -52,7 +52,7 @@ public final class ServiceChild<S> implements Child, OwnedThreads.Marking, WorkP
             scope.listener().follow(child, child.ended);
         }
         try {
-            service.ended(child.started).whenComplete((ok, died) -> child.died(died));
+            service.ended(child.started).whenComplete((_, died) -> child.died(died));
         } catch (Throwable t) {
             child.died(t); // the service has started, so it must be stopped
         }

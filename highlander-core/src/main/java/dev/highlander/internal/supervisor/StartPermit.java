@@ -8,7 +8,7 @@ import dev.highlander.supervisor.ChildSpec;
  */
 @FunctionalInterface
 public interface StartPermit {
-    StartPermit ALWAYS = child -> {};
+    StartPermit ALWAYS = _ -> {};
 
     /** Throws if nothing may start. The start then counts as failed. */
     void ensureMayStart(ChildSpec child);

@@ -63,7 +63,7 @@ public final class StopHooks {
                 work.run();
             });
             return true;
-        } catch (Throwable t) {
+        } catch (Throwable _) {
             return false; // no thread is available
         }
     }
@@ -77,7 +77,7 @@ public final class StopHooks {
     private void fork(Runnable work) {
         try {
             time.fork(child + "-on-stop", work);
-        } catch (Throwable t) { // no thread is available, so run the hook on this one
+        } catch (Throwable _) { // no thread is available, so run the hook on this one
             work.run();
         }
     }

@@ -44,7 +44,7 @@ public final class TreeScope {
     }
 
     public static TreeScope ofRootSupervisor() {
-        return new TreeScope(new Owner(TreeListener.NONE, new StuckChildren(), child -> {}), "", null);
+        return new TreeScope(new Owner(TreeListener.NONE, new StuckChildren(), _ -> {}), "", null);
     }
 
     public static TreeScope ofSingleton(ChildSpec child, Owner owner) {

@@ -66,8 +66,8 @@ final class JobRules {
         boolean isRetried = hasNode && last.filter(this::isRetried).isPresent();
         Optional<String> excuse = Acknowledgement.find(job, reading.keyRecords())
                 .map(known -> "Acknowledged by " + known.asker() + ".")
-                .or(() -> Optional.of(AT_REST).filter(any -> rests))
-                .or(() -> Optional.of("A retry is pending or running.").filter(any -> isRetried));
+                .or(() -> Optional.of(AT_REST).filter(_ -> rests))
+                .or(() -> Optional.of("A retry is pending or running.").filter(_ -> isRetried));
         last.flatMap(this::ofRun)
                 .map(found -> excuse.map(why -> found.with(NOTE, why)).orElse(found))
                 .ifPresent(concerns::add);
@@ -135,7 +135,7 @@ final class JobRules {
     private Optional<Concern> withoutNode() {
         return job.next()
                 .filter(tick -> job.overdue() || tick.plus(History.SLACK).isBefore(reading.at()))
-                .map(tick -> PROBLEM.of(
+                .map(_ -> PROBLEM.of(
                         Code.JOB_WITHOUT_NODE,
                         "The next run" + of + " is overdue, and no node has the job.",
                         "Start a node that has it, or read in its log why it does not start. If the job should not run, use "
@@ -177,15 +177,14 @@ final class JobRules {
                                 : "Check that a node has this job, and that no other job of its key hangs. If it was removed, use "
                                         + command("forget") + ".");
         // No tick begins until it is recorded, and a run whose end can't be recorded seems to hang.
-        String remedy = recordProblem().filter(why -> job.stored()).orElse(usual);
+        String remedy = recordProblem().filter(_ -> job.stored()).orElse(usual);
         if (stall.equals(Optional.of(Stall.HANGS))) {
             return Optional.of(PROBLEM.of(Code.RUN_HANGS, "A run" + of + " hangs.", remedy));
         } else if (job.overdue()) {
             return Optional.of(PROBLEM.of(Code.RUN_OVERDUE, "The next run" + of + " is overdue.", remedy));
         }
-        return stall.filter(any -> !hasFailed)
-                .map(any ->
-                        PROBLEM.of(Code.NO_SUCCESS, "No run" + of + " has succeeded for over an hour.", ifNeeded()));
+        return stall.filter(_ -> !hasFailed)
+                .map(_ -> PROBLEM.of(Code.NO_SUCCESS, "No run" + of + " has succeeded for over an hour.", ifNeeded()));
     }
 
     /** A tick in the wait of a very first start is unknown, because the node can't tell that it is the first. */

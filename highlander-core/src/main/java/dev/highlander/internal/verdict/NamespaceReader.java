@@ -104,7 +104,7 @@ public final class NamespaceReader {
         }
         try {
             jobs.readStore();
-        } catch (LocksUnavailableException | UnsupportedOperationException e) {
+        } catch (LocksUnavailableException | UnsupportedOperationException _) {
             // The history has this as a gap, unless the nodes answer that they have no job.
         }
         attempt(Gap.Part.NODES, "The nodes can't be asked.", this::askNodes);
@@ -158,7 +158,7 @@ public final class NamespaceReader {
             return !isCalm && access.keys() instanceof LeasedDirectory directory
                     ? directory.leases().stream().max(Comparator.naturalOrder())
                     : Optional.empty();
-        } catch (LocksUnavailableException e) {
+        } catch (LocksUnavailableException _) {
             return Optional.empty();
         }
     }

@@ -65,7 +65,7 @@ final class ReservationRules {
         }
         Map<String, Set<String>> nodesByRemedy = new TreeMap<>();
         for (UnreservedWarning each : reading.reservations().exposures()) {
-            nodesByRemedy.computeIfAbsent(each.remedy(), any -> new TreeSet<>()).add(each.node());
+            nodesByRemedy.computeIfAbsent(each.remedy(), _ -> new TreeSet<>()).add(each.node());
         }
         nodesByRemedy.forEach((remedy, nodes) -> all.add(NOTE.of(
                 Code.RESERVATION_UNAVAILABLE,

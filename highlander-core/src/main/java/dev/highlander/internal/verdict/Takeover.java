@@ -35,7 +35,7 @@ public record Takeover(String lost, Optional<Instant> deadline) {
                                 .filter(node -> !answers(node, reading))
                                 .findFirst());
         Optional<Instant> bound = reading.lease()
-                .filter(any -> facts.shared.isEmpty()) // such a job also waits for the other runs of its shared key
+                .filter(_ -> facts.shared.isEmpty()) // such a job also waits for the other runs of its shared key
                 .map(lease -> reading.at().plus(maxWait(state, lease)).plus(reserved));
         Optional<Instant> deadline = earlier.filter(before -> lost.equals(Optional.of(before.lost)))
                 .flatMap(Takeover::deadline)
@@ -56,7 +56,7 @@ public record Takeover(String lost, Optional<Instant> deadline) {
         return Stream.of(
                         facts.last.flatMap(LastTerm::node),
                         facts.earlier.flatMap(KeyVerdict::holder).map(Holder::node),
-                        dead.stream().findFirst().filter(any -> dead.size() == 1))
+                        dead.stream().findFirst().filter(_ -> dead.size() == 1))
                 .flatMap(Optional::stream);
     }
 

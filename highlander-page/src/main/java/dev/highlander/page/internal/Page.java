@@ -199,7 +199,7 @@ public final class Page implements AutoCloseable {
         } catch (LocksUnavailableException | UnsupportedOperationException e) {
             Optional<Boolean> unsent = UnsentRequestException.hasCaused(e) ? Optional.of(true) : Optional.empty();
             return Reply.json(503, new Refusal(String.valueOf(e.getMessage()), unsent));
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return Reply.error(503, "The server shut down before the request was complete.");
         }

@@ -93,7 +93,7 @@ final class ReadingHistory {
                 .collect(Collectors.toUnmodifiableSet());
         List<KeyView> views = new ArrayList<>();
         for (KeyVerdict key : judged.keys()) {
-            SeenTerms terms = seen.computeIfAbsent(key.key().normal(), any -> new SeenTerms());
+            SeenTerms terms = seen.computeIfAbsent(key.key().normal(), _ -> new SeenTerms());
             terms.add(key, node -> circumstance(key, node, reading, hadFailed), reading, readUntil);
             if (!key.isShared()) {
                 views.add(view(key, Optional.ofNullable(shared.get(key.key().normal())), terms));

@@ -111,7 +111,7 @@ final class SeenTerms {
 
         TermView view() {
             Optional<Precision> precision =
-                    missedAt.map(at -> lastAlive.isPresent() ? Precision.LAST_SEEN : Precision.AT_LATEST);
+                    missedAt.map(_ -> lastAlive.isPresent() ? Precision.LAST_SEEN : Precision.AT_LATEST);
             return new TermView(
                     node,
                     token,
@@ -121,7 +121,7 @@ final class SeenTerms {
                     missedAt,
                     isLost && missedAt.isPresent(),
                     Optional.empty(),
-                    missedAt.flatMap(at -> circumstance),
+                    missedAt.flatMap(_ -> circumstance),
                     work);
         }
     }
@@ -155,7 +155,7 @@ final class SeenTerms {
                     term.isInSight = false;
                     term.isLost |= key.hasDied();
                     term.circumstance =
-                            term.lastAlive.filter(now.minus(MAX_GAP)::isBefore).flatMap(at -> ofNode.apply(term.node));
+                            term.lastAlive.filter(now.minus(MAX_GAP)::isBefore).flatMap(_ -> ofNode.apply(term.node));
                 });
         if (key.state() != KeyState.SILENT) {
             lastClearReading = now;

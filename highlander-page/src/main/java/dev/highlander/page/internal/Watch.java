@@ -106,7 +106,7 @@ final class Watch implements AutoCloseable {
                         readings.history.keysOfAgents(),
                         Json.bytes(picture.limitedTo(MAX_ENTRIES))));
             } while (awaitNext());
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             // The watch is closed.
         } finally {
             end();
@@ -163,7 +163,7 @@ final class Watch implements AutoCloseable {
                         new ReadingFreshness.Roles(keys, nodes, open.notes()),
                         open.withJobRecords(JobRecords::readAll),
                         System.nanoTime());
-            } catch (LocksUnavailableException e) {
+            } catch (LocksUnavailableException _) {
                 freshness.end();
                 return false; // a reading shows all other parts, and names this one as a gap
             }
@@ -233,7 +233,7 @@ final class Watch implements AutoCloseable {
             reader.interrupt();
             try {
                 reader.join(CLOSE_MILLIS);
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             }
         }

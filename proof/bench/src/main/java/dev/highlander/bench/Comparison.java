@@ -66,7 +66,7 @@ final class Comparison {
     static Comparison atEqualTimeouts() {
         return new Comparison(
                 List.of(Fault.SIGTERM, Fault.SIGKILL, Fault.FREEZE_NODE, Fault.SILENCE, Fault.RESTART_IMMEDIATE),
-                rival -> TIMEOUT);
+                _ -> TIMEOUT);
     }
 
     /** Only the faults whose cost depends on the timeout. */

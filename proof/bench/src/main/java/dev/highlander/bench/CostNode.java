@@ -110,7 +110,7 @@ final class CostNode implements AutoCloseable {
                 .schedulerName(new SchedulerName.Fixed(name))
                 .startTasks(CostPlan.JOBS.stream()
                         .map(job -> Tasks.recurring(job, schedule)
-                                .execute((task, context) -> plan.run(name, job, context.getExecution().executionTime)))
+                                .execute((_, context) -> plan.run(name, job, context.getExecution().executionTime)))
                         .toList())
                 .build();
         closers.push(scheduler::stop);

@@ -37,7 +37,7 @@ final class CostPlan {
         runs.add(new Run(node, job, tick, Instant.now()));
         try {
             Thread.sleep(bursts.contains(tick) ? WORK_MILLIS : 0);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

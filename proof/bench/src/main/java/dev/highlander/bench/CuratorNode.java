@@ -36,7 +36,7 @@ public final class CuratorNode {
     /** Runs until it is killed, asked to end, or its standard input ends. */
     public static void main(String[] args) throws IOException, InterruptedException {
         CuratorNode node = new CuratorNode(NodeArguments.parse(args));
-        Orders.obey(order -> {});
+        Orders.obey(_ -> {});
         node.takePart();
         new CountDownLatch(1).await();
     }

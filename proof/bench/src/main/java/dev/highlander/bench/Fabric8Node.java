@@ -30,7 +30,7 @@ final class Fabric8Node {
 
     public static void main(String[] args) throws IOException, InterruptedException {
         NodeArguments arguments = NodeArguments.parse(args);
-        Orders.obey(order -> {});
+        Orders.obey(_ -> {});
         LineLog log = new LineLog(arguments.log());
         Leadership leadership = new Leadership(new Job(log, arguments.period()));
         KubernetesClient client = new KubernetesClientBuilder()
@@ -44,8 +44,8 @@ final class Fabric8Node {
                 .withRenewDeadline(lease.multipliedBy(3).dividedBy(4))
                 .withRetryPeriod(lease.multipliedBy(3).dividedBy(20))
                 .withReleaseOnCancel(true)
-                .withLeaderCallbacks(new LeaderCallbacks(
-                        leadership::granted, leadership::revoked, leader -> log.add(Line.Kind.READY, 0)))
+                .withLeaderCallbacks(
+                        new LeaderCallbacks(leadership::granted, leadership::revoked, _ -> log.add(Line.Kind.READY, 0)))
                 .build();
         Thread elector = new Thread(() -> {
             while (!Thread.currentThread().isInterrupted()) {

@@ -74,7 +74,7 @@ final class Lists {
                     System.err.println("highlander bench: " + each + " " + figures + ", load "
                             + ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage());
                     if (round > 0) {
-                        all.computeIfAbsent(each, any -> new ArrayList<>()).add(figures);
+                        all.computeIfAbsent(each, _ -> new ArrayList<>()).add(figures);
                     }
                 }
             }
@@ -113,7 +113,7 @@ final class Lists {
         try (Highlander highlander = Highlander.connect(url)) {
             var reader = highlander.schedule(JobSpec.listing("reports", Duration.ofHours(1), jobs -> {
                 for (int row = 0; daily.isDone() && row < of.rows; row++) {
-                    jobs.add("t" + row, daily::join, run -> runs.countDown());
+                    jobs.add("t" + row, daily::join, _ -> runs.countDown());
                 }
             }));
             boolean _ = reader.awaitRunning(TIMEOUT);
@@ -130,7 +130,7 @@ final class Lists {
     /** Its guide recommends such a task for schedules that are known only at run time. The short poll takes chance out of the time. */
     private void dbScheduler(String url) throws InterruptedException, TimeoutException {
         var task = Tasks.recurringWithPersistentSchedule("reports", PlainScheduleAndData.class)
-                .execute((instance, context) -> runs.countDown());
+                .execute((_, _) -> runs.countDown());
         try (HikariDataSource pool = Pool.of(url, "db-scheduler")) {
             pool.setMaximumPoolSize(10);
             var _ = TickNode.dbSchedulerIn(pool);

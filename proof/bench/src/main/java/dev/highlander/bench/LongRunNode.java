@@ -32,7 +32,7 @@ public final class LongRunNode {
 
     /** Takes the arguments of {@link TickNode#main}. Runs until its input ends. */
     public static void main(String[] args) throws InterruptedException {
-        Orders.obey(order -> {});
+        Orders.obey(_ -> {});
         LineLog log = new LineLog(Path.of(args[3]));
         if (Contender.valueOf(args[0]) == Contender.SHEDLOCK) {
             shedLock(args[1], args[2], log);
@@ -44,7 +44,7 @@ public final class LongRunNode {
 
     private static void highlander(String name, String url, LineLog log) {
         Highlander highlander = Highlander.connect(LockSettings.of(url).node(Node.named(name)));
-        var _ = highlander.schedule("job", Schedule.cron(CRON), run -> work(log));
+        var _ = highlander.schedule("job", Schedule.cron(CRON), _ -> work(log));
         TickNode.tellWhenReady(highlander, log);
     }
 

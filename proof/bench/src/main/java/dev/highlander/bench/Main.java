@@ -73,7 +73,7 @@ public final class Main {
 
     public static void main(String[] args) throws IOException, InterruptedException {
         // ZooKeeper installs a default handler that prints nothing here.
-        Thread.currentThread().setUncaughtExceptionHandler((thread, failure) -> {
+        Thread.currentThread().setUncaughtExceptionHandler((_, failure) -> {
             System.err.println("highlander bench: " + failure);
             System.exit(70);
         });

@@ -45,7 +45,7 @@ public final class PekkoNode {
     /** Runs until it is killed, asked to end, or its standard input ends. */
     public static void main(String[] args) throws IOException, InterruptedException {
         PekkoNode node = new PekkoNode(NodeArguments.parse(args));
-        Orders.obey(order -> {});
+        Orders.obey(_ -> {});
         Runtime.getRuntime().addShutdownHook(new Thread(() -> node.ending = true));
         while (!node.ending) {
             // A node that the others have given up ends its actor system, and may only come back as a new one.
@@ -90,7 +90,7 @@ public final class PekkoNode {
         try {
             Files.createFile(arguments.log().resolveSibling("first"));
             cluster.join(cluster.selfAddress());
-        } catch (FileAlreadyExistsException e) {
+        } catch (FileAlreadyExistsException _) {
             cluster.joinSeedNodes(others(arguments.log().resolveSibling(""), cluster.selfAddress()));
         }
     }
@@ -110,10 +110,10 @@ public final class PekkoNode {
     }
 
     private Behavior<Void> work() {
-        return Behaviors.setup(context -> {
+        return Behaviors.setup(_ -> {
             Worker worker = Worker.start(job);
             return Behaviors.receive(Void.class)
-                    .onSignal(PostStop.class, signal -> {
+                    .onSignal(PostStop.class, _ -> {
                         worker.stop();
                         return Behaviors.same();
                     })

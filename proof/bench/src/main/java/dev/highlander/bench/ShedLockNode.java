@@ -46,13 +46,13 @@ public final class ShedLockNode {
     /** Runs until it is killed, asked to end, or its standard input ends. */
     public static void main(String[] args) throws InterruptedException {
         ShedLockNode node = new ShedLockNode(NodeArguments.parse(args));
-        Orders.obey(order -> {});
+        Orders.obey(_ -> {});
         CountDownLatch ended = new CountDownLatch(1);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
             node.told.countDown();
             try {
                 ended.await();
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             }
         }));

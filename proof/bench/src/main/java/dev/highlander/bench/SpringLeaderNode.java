@@ -43,7 +43,7 @@ public final class SpringLeaderNode {
 
     /** The same on any registry. {@code close} ends its connections. */
     static void run(NodeArguments arguments, LockRegistry<?> locks, Runnable close) throws InterruptedException {
-        Orders.obey(order -> {});
+        Orders.obey(_ -> {});
         LineLog log = new LineLog(arguments.log());
         Leadership leadership = new Leadership(new Job(log, arguments.period()));
         LockRegistryLeaderInitiator initiator =

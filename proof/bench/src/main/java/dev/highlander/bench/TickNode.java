@@ -66,7 +66,7 @@ public final class TickNode {
 
     /** Takes the contender, the node's name, the URL of the database and the path of the log. Runs until its input ends. */
     public static void main(String[] args) throws InterruptedException {
-        Orders.obey(order -> {});
+        Orders.obey(_ -> {});
         TickNode node = new TickNode(args[1], args[2], Path.of(args[3]));
         switch (Contender.valueOf(args[0])) {
             case RECORDS -> node.highlander(true);
@@ -93,7 +93,7 @@ public final class TickNode {
     }
 
     static void tellWhenReady(Highlander highlander, LineLog log) {
-        var _ = highlander.locks().listen(condition -> tellIfReady(highlander, log));
+        var _ = highlander.locks().listen(_ -> tellIfReady(highlander, log));
         tellIfReady(highlander, log);
     }
 
@@ -138,7 +138,7 @@ public final class TickNode {
         List<RecurringTask<Void>> tasks = IntStream.range(0, JOBS)
                 .mapToObj(job -> Tasks.recurring(
                                 Timetable.name(job), Schedules.cron(Timetable.cron(job), ZoneOffset.UTC))
-                        .execute((instance, context) -> work(
+                        .execute((_, context) -> work(
                                 job,
                                 () -> ensureAlive(
                                         context.getCurrentlyExecuting().getHeartbeatState()))))

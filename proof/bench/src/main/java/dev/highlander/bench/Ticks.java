@@ -84,7 +84,7 @@ final class Ticks implements AutoCloseable {
             Process asked = new ProcessBuilder("faketime", "-m", "-f", "+0", "printenv", "LD_PRELOAD").start();
             String library = new String(asked.getInputStream().readAllBytes(), UTF_8).strip();
             return asked.waitFor() == 0 ? library : "";
-        } catch (IOException e) {
+        } catch (IOException _) {
             return "";
         }
     }

@@ -95,7 +95,7 @@ final class ClusterDemo {
                             ? "\nWithout a quorum, the split ran two loops until it healed. With a quorum, two never ran at once."
                             : "\nThe demo has failed: the nodes did not behave as described above.");
             return good ? Demo.GOOD : Demo.BAD;
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } catch (Exception e) {
             paper.text(Ink.BAD, "The demo could not run: " + e.getMessage());
@@ -157,7 +157,7 @@ final class ClusterDemo {
                     .whenStuck(WhenStuck.REPORT)
                     .withoutShutdownHook()
                     .listener(this::changed);
-            Singleton job = highlander.start(highlander.task("job", term -> new CountDownLatch(1).await()));
+            Singleton job = highlander.start(highlander.task("job", _ -> new CountDownLatch(1).await()));
             members.add(new Member(place, locks, job, receipts));
         }
         boolean _ = awaitThat(() -> members.stream().allMatch(member -> member.locks.members() == NODES));

@@ -146,9 +146,9 @@ final class FaultPanel implements AutoCloseable {
                     response.statusCode(),
                     response.headers().firstValue("Content-Type").orElse("text/plain"),
                     response.body());
-        } catch (IOException e) {
+        } catch (IOException _) {
             reply(exchange, 502, "text/plain", "highlander page does not answer.");
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

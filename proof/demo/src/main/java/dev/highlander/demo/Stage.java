@@ -139,7 +139,7 @@ final class Stage implements AutoCloseable {
                 "--control",
                 "--token-file",
                 file("token").toString());
-        await("the page", state -> true);
+        await("the page", _ -> true);
     }
 
     void killPage() {
@@ -204,7 +204,7 @@ final class Stage implements AutoCloseable {
                 if (state.statusCode() == 200 && wanted.test(state.body())) {
                     return state.body();
                 }
-            } catch (ConnectException e) {
+            } catch (ConnectException _) {
                 // The page is still starting.
             }
             TimeUnit.MILLISECONDS.sleep(200);

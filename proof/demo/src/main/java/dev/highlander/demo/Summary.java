@@ -13,7 +13,7 @@ final class Summary {
     /** {@code naive} is the result of the same faults with a plain advisory lock. */
     static String of(Verdict verdict, Optional<Verdict> naive) {
         StringBuilder text = new StringBuilder("\nResults, from the logs of all nodes:\n\n");
-        text.append(row("FAULT", "THE LOOP", "TWO AT ONCE", naive.map(any -> "TWO AT ONCE WITH A PLAIN LOCK")));
+        text.append(row("FAULT", "THE LOOP", "TWO AT ONCE", naive.map(_ -> "TWO AT ONCE WITH A PLAIN LOCK")));
         for (Takeover each : verdict.takeovers()) {
             Fault fault = each.fault();
             text.append(row(name(fault), outcome(each), overlap(verdict, fault), naive.map(it -> overlap(it, fault))));

@@ -21,9 +21,9 @@ final class Terminal {
         try {
             // Since 22 there is a console without a terminal too, and this method to tell.
             return (boolean) Console.class.getMethod("isTerminal").invoke(console);
-        } catch (NoSuchMethodException e) {
+        } catch (NoSuchMethodException _) {
             return true;
-        } catch (ReflectiveOperationException e) {
+        } catch (ReflectiveOperationException _) {
             return false;
         }
     }

@@ -449,7 +449,7 @@ public final class AgentDrill implements AutoCloseable {
                     .openStream()
                     .close();
             return true;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }
@@ -496,7 +496,7 @@ public final class AgentDrill implements AutoCloseable {
     /** A record has only the latest entries, so the older ones are kept here. */
     private void collect() throws InterruptedException {
         for (JobStatus job : JobStatus.allOf(server.url())) {
-            Collection<RunRecord> all = records.computeIfAbsent(job.name(), name -> new ArrayList<>());
+            Collection<RunRecord> all = records.computeIfAbsent(job.name(), _ -> new ArrayList<>());
             all.removeIf(old -> job.history().stream()
                     .anyMatch(entry ->
                             entry.tick().equals(old.tick()) && (entry.attempt() == old.attempt() || old.isOpen())));

@@ -14,7 +14,7 @@ public final class CommandBody {
             worker.interrupt();
             try {
                 worker.join();
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             }
         }));

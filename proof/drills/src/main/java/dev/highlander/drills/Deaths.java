@@ -89,7 +89,7 @@ public final class Deaths implements AutoCloseable {
     private void measure(List<Cell> cells) throws InterruptedException {
         List<Pair> pairs = new ArrayList<>();
         for (Cell cell : cells) {
-            PostgresServer server = servers.computeIfAbsent(cell.work, any -> PostgresServer.start(18));
+            PostgresServer server = servers.computeIfAbsent(cell.work, _ -> PostgresServer.start(18));
             pairs.add(new Pair(cell, server.url(server.newDatabase())));
         }
         for (Pair pair : pairs) {

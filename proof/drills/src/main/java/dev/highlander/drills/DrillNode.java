@@ -83,7 +83,7 @@ public final class DrillNode {
             var _ = locks.listen(this::tellCondition);
             tellCondition(locks.condition());
         }
-        Orders.obey(order -> singletons.forEach(singleton -> singleton.stepDown(STAND_ASIDE)));
+        Orders.obey(_ -> singletons.forEach(singleton -> singleton.stepDown(STAND_ASIDE)));
         new CountDownLatch(1).await();
     }
 

@@ -97,7 +97,7 @@ public final class FirstHandover implements AutoCloseable {
         }
 
         void add(Stage stage, long took) {
-            stages.computeIfAbsent(stage, any -> new ArrayList<>()).add(took);
+            stages.computeIfAbsent(stage, _ -> new ArrayList<>()).add(took);
         }
 
         String cell(Stage stage) {

@@ -84,7 +84,7 @@ final class Forger {
             process.getOutputStream().close();
             String said = new String(process.getInputStream().readAllBytes(), UTF_8);
             return process.waitFor() == 0 && !said.contains("not permitted");
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false; // there is no such program here
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -31,7 +31,7 @@ public record Job(LineLog log, long period) {
                 }
                 log.add(new Line(at, Line.Kind.RUN, token));
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } finally {
             log.add(Line.Kind.STOP, token);

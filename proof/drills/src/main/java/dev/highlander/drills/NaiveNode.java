@@ -39,7 +39,7 @@ public final class NaiveNode {
     /** Runs until it is killed, or its standard input ends. */
     public static void main(String[] args) throws InterruptedException {
         NaiveNode node = new NaiveNode(NodeArguments.parse(args));
-        Orders.obey(order -> node.yield.release());
+        Orders.obey(_ -> node.yield.release());
         Runtime.getRuntime().addShutdownHook(new Thread(node::unlockBeforeExit));
         while (true) {
             node.takePart();
@@ -50,7 +50,7 @@ public final class NaiveNode {
         this.yield.release();
         try {
             boolean _ = unlocked.await(1, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
@@ -99,7 +99,7 @@ public final class NaiveNode {
             while (!never.tryAcquire(arguments.lease().length().toMillis() / 3, TimeUnit.MILLISECONDS)) {
                 statement.execute("select 1");
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } catch (SQLException e) {
             System.err.println("Not kept alive: " + e.getMessage());

@@ -82,7 +82,7 @@ public final class Search<S> {
         S from = world.first();
         for (int move : moves) {
             List<S> to = new ArrayList<>(1);
-            world.next(from, (each, state, violation) -> {
+            world.next(from, (each, state, _) -> {
                 if (each == move && to.isEmpty()) {
                     to.add(state);
                 }

@@ -22,7 +22,7 @@ public final class SimJudge {
 
     /** A child does something from now on: it has started, or its process has resumed. */
     public void runs(Object child, String key, String node) {
-        Map<Object, String> copies = running.computeIfAbsent(key, none -> new HashMap<>());
+        Map<Object, String> copies = running.computeIfAbsent(key, _ -> new HashMap<>());
         copies.put(child, node);
         if (copies.size() > 1) {
             violated("two copies of " + key + " run, on " + copies.values());

@@ -69,7 +69,7 @@ final class Account {
         command.add("true");
         try {
             return Programs.run(command).exit() == 0;
-        } catch (IOException notFound) {
+        } catch (IOException _) {
             return false;
         }
     }

@@ -48,7 +48,7 @@ public final class AlertTimeline {
     public static boolean hasPromtool() throws InterruptedException {
         try {
             return new ProcessBuilder("promtool", "--version").start().waitFor() == 0;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

@@ -91,7 +91,7 @@ final class BaseBackup {
                 try {
                     Files.copy(each, copy, StandardCopyOption.COPY_ATTRIBUTES);
                     account.own(copy);
-                } catch (NoSuchFileException e) {
+                } catch (NoSuchFileException _) {
                     continue; // the server has removed it meanwhile, and the log says so
                 }
                 if (Files.isDirectory(each) && !(top && EMPTY.contains(name))) {

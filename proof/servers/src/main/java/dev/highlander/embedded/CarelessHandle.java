@@ -15,7 +15,7 @@ public final class CarelessHandle {
 
     public CarelessHandle(Connection driver) {
         connection = (Connection) Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {Connection.class}, (self, method, arguments) -> {
+                getClass().getClassLoader(), new Class<?>[] {Connection.class}, (_, method, arguments) -> {
                     String name = method.getName();
                     if (name.equals("close") || name.equals("abort")) {
                         if (!closed && name.equals("close")) {

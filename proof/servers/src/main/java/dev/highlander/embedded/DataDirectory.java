@@ -147,9 +147,7 @@ final class DataDirectory {
         List<String> lines;
         try {
             lines = Files.readAllLines(path.resolve("postmaster.pid"));
-        } catch (
-                NoSuchFileException
-                        notYet) { // or no more: a server removes what a crashed one left, then writes its own
+        } catch (NoSuchFileException _) { // or no more: a server removes what a crashed one left, then writes its own
             return OptionalLong.empty();
         }
         return lines.size() >= 8 && lines.get(7).trim().equals("ready")
@@ -185,7 +183,7 @@ final class DataDirectory {
     private static @Nullable Path link(ProcessHandle process, String name) {
         try {
             return Files.readSymbolicLink(Path.of("/proc", Long.toString(process.pid()), name));
-        } catch (IOException goneOrNotOurs) {
+        } catch (IOException _) {
             return null;
         }
     }

@@ -88,7 +88,7 @@ final class Guard implements AutoCloseable {
         try {
             pipe.write((state + "\n").getBytes(US_ASCII));
             pipe.flush();
-        } catch (IOException killed) {
+        } catch (IOException _) {
             // Nothing guards us now; what is left then goes with the next start.
         }
     }
@@ -104,7 +104,7 @@ final class Guard implements AutoCloseable {
     void letGo() {
         try {
             pipe.close();
-        } catch (IOException killed) {
+        } catch (IOException _) {
             // as above
         }
     }

@@ -35,7 +35,7 @@ public final class KubernetesProxy implements AutoCloseable {
         return thread;
     });
     private final Queue<Request> requests = new ConcurrentLinkedQueue<>();
-    private volatile Function<Request, Optional<Answer>> answers = request -> Optional.empty();
+    private volatile Function<Request, Optional<Answer>> answers = _ -> Optional.empty();
     private volatile boolean isBuffering;
 
     /**
@@ -65,7 +65,7 @@ public final class KubernetesProxy implements AutoCloseable {
         listener.createContext("/", exchange -> {
             try (exchange) {
                 serve(exchange);
-            } catch (InterruptedException closed) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             }
         });

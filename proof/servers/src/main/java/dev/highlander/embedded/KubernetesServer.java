@@ -380,7 +380,7 @@ public final class KubernetesServer implements LocalServer {
         try {
             // The certificate is complete once the server listens.
             return listens(port) && request("GET", "/readyz", "").status() == 200;
-        } catch (UncheckedIOException notYet) {
+        } catch (UncheckedIOException _) {
             return false;
         }
     }
@@ -388,7 +388,7 @@ public final class KubernetesServer implements LocalServer {
     private static boolean listens(int port) {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             return socket.isConnected();
-        } catch (IOException notYet) {
+        } catch (IOException _) {
             return false;
         }
     }

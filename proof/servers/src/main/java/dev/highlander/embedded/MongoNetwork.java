@@ -28,7 +28,7 @@ final class MongoNetwork implements AutoCloseable {
     private final List<ServerSocket> listeners = new CopyOnWriteArrayList<>();
     private final Map<Integer, Integer> realPorts = new ConcurrentHashMap<>();
     private final Map<Socket, Link> clients = new ConcurrentHashMap<>();
-    private volatile Cut cut = new Cut(link -> false, new CompletableFuture<>());
+    private volatile Cut cut = new Cut(_ -> false, new CompletableFuture<>());
 
     /** A connection to the member with the port {@code to}. {@code from} is the port of another member, or that of a client's socket. */
     record Link(boolean isFromMember, int from, int to) {}
@@ -46,7 +46,7 @@ final class MongoNetwork implements AutoCloseable {
 
     /** Starts a proxy to one member, and returns its port. */
     int proxyTo(int member) {
-        int port = listen(client -> member);
+        int port = listen(_ -> member);
         realPorts.put(port, member);
         return port;
     }
@@ -150,7 +150,7 @@ final class MongoNetwork implements AutoCloseable {
                 () -> {
                     try {
                         work.run();
-                    } catch (IOException ended) {
+                    } catch (IOException _) {
                         // The other side sees its connection end.
                     }
                 },
@@ -161,7 +161,7 @@ final class MongoNetwork implements AutoCloseable {
 
     @Override
     public void close() {
-        silence(link -> false);
+        silence(_ -> false);
         try {
             for (ServerSocket listener : listeners) {
                 listener.close();

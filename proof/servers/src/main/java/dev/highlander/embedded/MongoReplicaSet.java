@@ -149,12 +149,12 @@ public final class MongoReplicaSet implements AutoCloseable {
 
     /** Cuts a member off from the other members. Clients still reach all three. */
     public void cutOffFromMembers(MongoServer member) {
-        cutOff(member, client -> false);
+        cutOff(member, _ -> false);
     }
 
     /** Cuts a member off from the other members and from the clients of the set. */
     public void cutOffFromAll(MongoServer member) {
-        split(member, port -> false);
+        split(member, _ -> false);
     }
 
     /** Splits the network, so that the member and some clients reach only each other. The predicate gets the port of a client's socket. */
@@ -169,7 +169,7 @@ public final class MongoReplicaSet implements AutoCloseable {
     }
 
     public void heal() {
-        network.silence(link -> false);
+        network.silence(_ -> false);
     }
 
     @Override

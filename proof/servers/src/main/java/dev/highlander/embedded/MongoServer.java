@@ -265,7 +265,7 @@ public final class MongoServer implements LocalServer {
     private static boolean holds(BooleanSupplier condition) {
         try {
             return condition.getAsBoolean();
-        } catch (MongoException e) {
+        } catch (MongoException _) {
             return false;
         }
     }

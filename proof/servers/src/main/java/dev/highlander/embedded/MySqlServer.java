@@ -225,7 +225,7 @@ public final class MySqlServer implements LocalServer {
             socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), GREETING_MILLIS);
             socket.setSoTimeout(GREETING_MILLIS);
             return socket.getInputStream().read() >= 0;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

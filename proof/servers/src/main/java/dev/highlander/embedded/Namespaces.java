@@ -43,7 +43,7 @@ public final class Namespaces implements AutoCloseable {
     public static boolean arePermitted() {
         try (Namespaces one = new Namespaces(1)) {
             return one.count == 1;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

@@ -97,7 +97,7 @@ public final class PgBouncer implements AutoCloseable {
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 1_000);
             return true;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

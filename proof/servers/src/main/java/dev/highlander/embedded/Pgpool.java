@@ -113,7 +113,7 @@ public final class Pgpool implements AutoCloseable {
     public boolean acceptsConnections() {
         try (Connection connection = DriverManager.getConnection(url(PostgresServer.USER) + "&socketTimeout=10")) {
             return connection.isValid(10);
-        } catch (SQLException e) {
+        } catch (SQLException _) {
             return false;
         }
     }
@@ -136,7 +136,7 @@ public final class Pgpool implements AutoCloseable {
     public void close() {
         try {
             Programs.signal("INT", process.pid());
-        } catch (IOException e) {
+        } catch (IOException _) {
             // It has ended already.
         }
         if (!Programs.waitFor(process, Duration.ofSeconds(30))) {

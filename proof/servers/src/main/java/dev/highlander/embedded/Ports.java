@@ -51,7 +51,7 @@ public final class Ports {
             socket.setReuseAddress(true);
             socket.bind(new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), port));
             return true;
-        } catch (IOException taken) {
+        } catch (IOException _) {
             return false;
         }
     }
@@ -60,7 +60,7 @@ public final class Ports {
         try {
             int lowest = Integer.parseInt(Files.readString(RANGE).trim().split("\\s+", -1)[0]);
             return lowest > LOWEST + 1000 ? lowest : CLIENTS;
-        } catch (IOException | NumberFormatException elsewhere) {
+        } catch (IOException | NumberFormatException _) {
             return CLIENTS;
         }
     }

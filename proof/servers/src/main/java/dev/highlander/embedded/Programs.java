@@ -53,7 +53,7 @@ public final class Programs {
     private static boolean isNamed(Path program, String name) {
         try {
             return program.toRealPath().endsWith(name);
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }
@@ -104,7 +104,7 @@ public final class Programs {
         Process process = builder(command).start();
         try (var to = process.getOutputStream()) {
             input.transferTo(to);
-        } catch (IOException e) {
+        } catch (IOException _) {
             // It has ended early. Its output says why.
         }
         try (var output = process.getInputStream()) {
@@ -130,7 +130,7 @@ public final class Programs {
             while (true) {
                 try {
                     return process.waitFor(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
-                } catch (InterruptedException e) {
+                } catch (InterruptedException _) {
                     interrupted = true;
                 }
             }

@@ -63,7 +63,7 @@ public final class RedisWire implements AutoCloseable {
                 Socket client = listener.accept();
                 fork(() -> connect(client));
             }
-        } catch (IOException closed) {
+        } catch (IOException _) {
             // Each connection ends with its client or its server.
         }
     }
@@ -77,7 +77,7 @@ public final class RedisWire implements AutoCloseable {
             server.setTcpNoDelay(true);
             fork(() -> pump(client, server, isPeer, false));
             pump(server, client, isPeer, !isPeer);
-        } catch (IOException down) {
+        } catch (IOException _) {
             // The client sees its connection end.
         }
     }
@@ -96,7 +96,7 @@ public final class RedisWire implements AutoCloseable {
                 to.getOutputStream().write(buffer, 0, length);
             }
             pass(isPeer);
-        } catch (IOException reset) {
+        } catch (IOException _) {
             // Closing passes it on.
         }
     }

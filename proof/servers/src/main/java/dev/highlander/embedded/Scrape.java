@@ -20,7 +20,7 @@ public record Scrape(Map<String, Double> samples) {
     /** A target that Prometheus tries to scrape in vain. */
     public static Scrape down(String instance) {
         Scrape scrape = of(instance, "");
-        scrape.samples.replaceAll((up, value) -> 0.0);
+        scrape.samples.replaceAll((_, _) -> 0.0);
         return scrape;
     }
 

@@ -148,7 +148,7 @@ public final class SentinelGroup implements AutoCloseable {
     private static String answerOf(RedisServer sentinel) {
         try {
             return sentinel.command("SENTINEL", "GET-MASTER-ADDR-BY-NAME", MASTER);
-        } catch (UncheckedIOException down) {
+        } catch (UncheckedIOException _) {
             return "";
         }
     }

@@ -52,7 +52,7 @@ final class Workspace {
             Files.createDirectories(root.resolveSibling(""));
             try {
                 createFolder(root);
-            } catch (FileAlreadyExistsException e) {
+            } catch (FileAlreadyExistsException _) {
                 requireOurs(root);
             }
             return new Workspace(root);
@@ -155,9 +155,9 @@ final class Workspace {
         try (FileChannel channel = channel(folder.resolve("lock"));
                 FileLock lock = channel.tryLock()) {
             return lock != null;
-        } catch (OverlappingFileLockException e) {
+        } catch (OverlappingFileLockException _) {
             return false;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return !Files.exists(folder);
         }
     }

@@ -104,7 +104,7 @@ final class ClusterDirectory {
                 heard.put(member, task.get());
             } catch (ExecutionException e) {
                 silent.put(member, e.getCause() instanceof ConnectException ? "refuses" : "does not answer");
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
                 throw new UnavailableException("Interrupted while waiting for the cluster's answer.");
             }
@@ -122,7 +122,7 @@ final class ClusterDirectory {
             if (heard.add(status.who().run())) { // A member may have been asked at two of its addresses.
                 status.terms().forEach(term -> found.add(held(term, status.who().node(), each.getKey())));
                 status.wants()
-                        .forEach(key -> waiting.computeIfAbsent(key, none -> new ArrayList<>())
+                        .forEach(key -> waiting.computeIfAbsent(key, _ -> new ArrayList<>())
                                 .add(status.who().node()));
             }
             isAllKnown |= status.known().isPresent();

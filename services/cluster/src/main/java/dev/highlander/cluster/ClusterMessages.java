@@ -67,7 +67,7 @@ public final class ClusterMessages {
                 over = true;
                 carrier.join();
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new UnavailableException("Interrupted while waiting for the cluster's answer.");
         }
@@ -79,10 +79,10 @@ public final class ClusterMessages {
         for (int attempts = 0; attempts < members.size(); attempts++) {
             try {
                 return Optional.of(StatusClient.visit(members.get(asked), format, visit, timeout));
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
                 return Optional.empty();
-            } catch (Exception e) {
+            } catch (Exception _) {
                 asked = (asked + 1) % members.size();
             }
         }
@@ -101,7 +101,7 @@ public final class ClusterMessages {
                 }
                 ask(texts).ifPresent(heard -> heard.forEach(board::arrived));
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             // This can't happen, because no other code has a reference to this thread.
         }
     }

@@ -29,7 +29,7 @@ final class ConditionTracker {
 
     /** Logs a problem that may be raised repeatedly. A continuing problem is logged only once. */
     void alarm(Level level, Problem problem, long now) {
-        Map<String, Long> sameCode = alarms.computeIfAbsent(problem.code(), code -> new HashMap<>());
+        Map<String, Long> sameCode = alarms.computeIfAbsent(problem.code(), _ -> new HashMap<>());
         sameCode.values().removeIf(last -> now - last > QUIET_NANOS);
         boolean goesOn = sameCode.containsKey(problem.what());
         if (goesOn || sameCode.size() < MAX_OF_A_KIND) {

@@ -20,6 +20,6 @@ public interface ConflictResolver {
         Comparator<Contender> age = Comparator.comparingLong(Contender::token)
                 .thenComparing(Contender::node)
                 .thenComparing(Contender::run);
-        return (key, terms) -> terms.stream().min(age).orElseThrow();
+        return (_, terms) -> terms.stream().min(age).orElseThrow();
     }
 }

@@ -270,7 +270,7 @@ final class Connections extends TCP {
     public void retainAll(Collection<Address> members) {
         present = members;
         Set<Connection> earlier = new HashSet<>();
-        srv.forAllConnections((to, connection) -> earlier.add(connection));
+        srv.forAllConnections((_, connection) -> earlier.add(connection));
         var _ = getTimer().schedule(() -> closeOthers(earlier), LAST_MESSAGES_MILLIS, TimeUnit.MILLISECONDS);
     }
 
@@ -290,7 +290,7 @@ final class Connections extends TCP {
     private static void close(Connection connection) {
         try {
             connection.close(false);
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The connection is closed already.
         }
     }
@@ -309,7 +309,7 @@ final class Connections extends TCP {
             waiting.values().forEach(Queue::clear);
         }
         Util.close(port);
-        srv.forAllConnections((to, connection) -> close(connection));
+        srv.forAllConnections((_, connection) -> close(connection));
         super.handleDisconnect();
     }
 
@@ -319,7 +319,7 @@ final class Connections extends TCP {
             while (isSending() && end - System.nanoTime() > 0) {
                 TimeUnit.MILLISECONDS.sleep(1);
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

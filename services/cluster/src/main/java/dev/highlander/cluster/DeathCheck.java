@@ -104,7 +104,7 @@ final class DeathCheck extends Protocol {
                 left = TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime());
             }
             return !members.contains(dead);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return true; // The channel is being closed.
         }
@@ -118,9 +118,9 @@ final class DeathCheck extends Protocol {
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(address.getIpAddress(), address.getPort()), (int) TIMEOUT.toMillis());
             return isHungUp(socket) ? Answer.HUNG_UP : Answer.NONE;
-        } catch (ConnectException e) {
+        } catch (ConnectException _) {
             return Answer.REFUSED;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Answer.NONE;
         }
     }
@@ -130,9 +130,9 @@ final class DeathCheck extends Protocol {
         try {
             socket.setSoTimeout(SILENCE_MILLIS);
             return socket.getInputStream().read() < 0;
-        } catch (SocketTimeoutException e) {
+        } catch (SocketTimeoutException _) {
             return false;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return true;
         }
     }

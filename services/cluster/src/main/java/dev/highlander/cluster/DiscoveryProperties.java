@@ -46,7 +46,7 @@ final class DiscoveryProperties {
             Constructor<? extends Discovery> constructor = discovery.getClass().getDeclaredConstructor();
             constructor.setAccessible(true);
             untouched = constructor.newInstance();
-        } catch (ReflectiveOperationException | RuntimeException e) {
+        } catch (ReflectiveOperationException | RuntimeException _) {
             return set; // Nothing to compare with. System properties win, as usual in JGroups.
         }
         for (Field field : Util.getAllDeclaredFieldsWithAnnotations(discovery.getClass(), Property.class)) {

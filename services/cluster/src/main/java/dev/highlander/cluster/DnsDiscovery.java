@@ -66,8 +66,7 @@ final class DnsDiscovery implements DNSResolver {
 
     /** The addresses that the names have now. */
     static List<HostPort> lookUp(List<HostPort> names) {
-        return some(new DnsDiscovery(names, new FreshLookup(InetAddress::getAllByName), addresses -> {}).lookUp())
-                .stream()
+        return some(new DnsDiscovery(names, new FreshLookup(InetAddress::getAllByName), _ -> {}).lookUp()).stream()
                 .map(at -> new HostPort(at.getIpAddress().getHostAddress(), at.getPort()))
                 .toList();
     }
@@ -100,7 +99,7 @@ final class DnsDiscovery implements DNSResolver {
                 for (InetAddress address : lookup.addresses(name.host())) {
                     all.add(new IpAddress(address, name.port()));
                 }
-            } catch (UnknownHostException e) {
+            } catch (UnknownHostException _) {
                 // A service without pods has no address.
             }
         }
@@ -129,7 +128,7 @@ final class DnsDiscovery implements DNSResolver {
         public InetAddress[] addresses(String name) throws UnknownHostException {
             try {
                 return java.addresses(spelled(name, ASKED.incrementAndGet() % SPELLINGS));
-            } catch (UnknownHostException e) {
+            } catch (UnknownHostException _) {
                 return java.addresses(name); // A hosts file may be case-sensitive.
             }
         }

@@ -34,7 +34,7 @@ final class ReplayWindow {
 
     /** {@code process} is the random part of a message's nonce, and {@code number} is its counter. */
     synchronized boolean recordIfNew(long process, long number) {
-        Heard heard = processes.computeIfAbsent(process, p -> new Heard());
+        Heard heard = processes.computeIfAbsent(process, _ -> new Heard());
         if (number <= heard.latest - SPAN) {
             return false;
         }

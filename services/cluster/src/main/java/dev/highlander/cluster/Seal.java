@@ -129,7 +129,7 @@ final class Seal extends Protocol {
                     || inner.getDest().equals(local_addr)
                     || inner.getDest() instanceof PhysicalAddress; // a discovery request
             return forUs && recordIfNew(message.getArray(), message.getOffset()) ? inner : null;
-        } catch (Exception e) {
+        } catch (Exception _) {
             return refused(message.getSrc());
         }
     }

@@ -116,7 +116,7 @@ final class StatusClient<A> implements Receiver, ConnectionListener {
     public void receive(Address from, byte[] frame, int offset, int length) {
         try {
             answer.complete(format.readAnswer(question.id(), content, frame, offset, length));
-        } catch (IOException e) {
+        } catch (IOException _) {
             // This frame is not the answer. The answer may still come.
         }
     }

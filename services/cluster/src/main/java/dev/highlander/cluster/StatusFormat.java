@@ -128,7 +128,7 @@ record StatusFormat(String cluster, @Nullable Seal seal) {
         try {
             byte[] plain = seal.open(frame, from, left);
             return WireReader.read(plain, 0, plain.length, body);
-        } catch (GeneralSecurityException e) {
+        } catch (GeneralSecurityException _) {
             throw new ProtocolException("a status message that is not encrypted with this secret");
         }
     }

@@ -36,7 +36,7 @@ final class WireReader extends DataInputStream {
                 throw new ProtocolException(in.available() + " bytes too many");
             }
             return read;
-        } catch (EOFException e) {
+        } catch (EOFException _) {
             throw new ProtocolException("cut short");
         } catch (RuntimeException e) {
             throw new ProtocolException("a field is out of range: " + e);

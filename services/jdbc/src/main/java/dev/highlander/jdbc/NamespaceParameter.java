@@ -33,7 +33,7 @@ final class NamespaceParameter {
             return known != null
                     && known.length > 0
                     && Stream.of(known).noneMatch(each -> "namespace".equalsIgnoreCase(each.name));
-        } catch (SQLException unlisted) {
+        } catch (SQLException _) {
             return false;
         }
     }

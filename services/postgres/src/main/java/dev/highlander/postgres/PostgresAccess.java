@@ -23,7 +23,7 @@ final class PostgresAccess implements DatabaseAccess {
 
     /** These need no check, because they replace a dead connection by themselves. */
     private final KeptConnection<PostgresJobRecords> records =
-            new KeptConnection<>(System::nanoTime, any -> true, PostgresJobRecords::close);
+            new KeptConnection<>(System::nanoTime, _ -> true, PostgresJobRecords::close);
 
     private final List<Subscription> keeping;
 

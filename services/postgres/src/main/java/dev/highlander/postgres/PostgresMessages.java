@@ -79,7 +79,7 @@ public final class PostgresMessages {
      *     {@link Messages#send} throws it too
      */
     public static <T> T visit(DatabaseUrl url, Namespace namespace, Visit<T> visit) {
-        return exchange(Visits.to(url, "highlander-messages"), namespace, (nodes, notes, timeout) -> visit.with(nodes));
+        return exchange(Visits.to(url, "highlander-messages"), namespace, (nodes, _, _) -> visit.with(nodes));
     }
 
     /** Like {@link #visit}, and the same connection serves the notes. */

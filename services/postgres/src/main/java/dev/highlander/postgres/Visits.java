@@ -150,7 +150,7 @@ final class Visits implements PostgresNotes.Server {
                     .unwrap(PGConnection.class)
                     .getNotifications(); // or the next question would hear old texts
             Admission.limitSilence(link.connection(), MAX_REST);
-        } catch (SQLException e) {
+        } catch (SQLException _) {
             link.abort();
         }
     }
@@ -160,7 +160,7 @@ final class Visits implements PostgresNotes.Server {
         try {
             Admission.limitSilence(session.link.connection(), Duration.ZERO);
             return true;
-        } catch (SQLException e) {
+        } catch (SQLException _) {
             return false;
         }
     }

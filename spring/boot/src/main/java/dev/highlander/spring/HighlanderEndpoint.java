@@ -84,7 +84,7 @@ public final class HighlanderEndpoint {
     @ReadOperation
     public Overview overview() {
         List<SingletonReport> all = report(highlander.singletons());
-        addSwitchedOff(all, key -> true);
+        addSwitchedOff(all, _ -> true);
         all.sort(Comparator.comparing(SingletonReport::key));
         String condition = watch.verdict().text() + " " + String.join(" ", watch.problems(List.of()));
         return new Overview(
@@ -286,9 +286,9 @@ public final class HighlanderEndpoint {
             try {
                 answer.get(Math.max(0, end - System.nanoTime()), TimeUnit.NANOSECONDS)
                         .ifPresent(holder -> holders.put(key, holder));
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
-            } catch (ExecutionException | TimeoutException e) {
+            } catch (ExecutionException | TimeoutException _) {
                 // The holder stays unknown. The report shows the condition of the lock service instead.
             }
         });
@@ -309,9 +309,9 @@ public final class HighlanderEndpoint {
             for (Locator locator : asked) {
                 locator.await(Location::isKnown, Duration.ofNanos(Math.max(0, end - System.nanoTime())))
                         .ifPresent(where -> holders.computeIfPresent(
-                                locator.key(), (key, holder) -> SingletonReports.complete(holder, where)));
+                                locator.key(), (_, holder) -> SingletonReports.complete(holder, where)));
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } finally {
             asked.forEach(Locator::close);

@@ -53,7 +53,7 @@ public final class ReactiveSingletonRequests implements ExchangeFilterFunction, 
                     .flatMap(where -> attempt(where)
                             .onErrorResume(
                                     failure -> hasTime() && mayRepeat(failure),
-                                    failure -> afterChangeOf(where).flatMap(changed -> answer())));
+                                    _ -> afterChangeOf(where).flatMap(_ -> answer())));
         }
 
         private Mono<Location> whereItRuns() {

@@ -90,7 +90,7 @@ public final class SingletonRequests implements ClientHttpRequestInterceptor, Au
             throws InterruptedIOException {
         try {
             return locator.await(wanted, Duration.ofNanos(Math.max(0, nanos))).orElseGet(locator::location);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException(
                     "Interrupted while waiting for an instance that runs " + locator.key() + ".");

@@ -38,8 +38,8 @@ public enum Stall {
         return job.unsuccessfulSince()
                 .filter(tick -> now.isAfter(tick.plus(TIMEOUT)))
                 .filter(tick -> job.running().filter(run -> worksOn(run, tick)).isEmpty())
-                .filter(tick -> !isExcused(job, keyRecords))
-                .map(tick -> NOT_SUCCEEDED);
+                .filter(_ -> !isExcused(job, keyRecords))
+                .map(_ -> NOT_SUCCEEDED);
     }
 
     /** An overdue tick is a new problem, which nobody has acknowledged. */

@@ -84,8 +84,8 @@ public final class Suspicions {
                 .filter(since -> now.isAfter(since.plus(LONG_OUTAGE)))
                 .map(since -> new Suspicion(Kind.OUTAGE, tick, since))
                 .or(() -> Optional.of(new Suspicion(Kind.OVERDUE, tick, waitsSince))
-                        .filter(any -> now.isAfter(waitsSince.plus(LONG_WAIT))))
-                .filter(any -> !hasReportedWait);
+                        .filter(_ -> now.isAfter(waitsSince.plus(LONG_WAIT))))
+                .filter(_ -> !hasReportedWait);
         hasReportedWait |= found.isPresent();
         return found;
     }

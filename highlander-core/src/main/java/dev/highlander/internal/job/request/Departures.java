@@ -101,7 +101,7 @@ public record Departures(
             if (term.end() == End.OPEN && living.contains(agent)) {
                 last.remove(term.key(), term);
             } else if (term.end() == End.OPEN) {
-                dead.computeIfAbsent(term.key(), key -> new ArrayList<>()).add(agent);
+                dead.computeIfAbsent(term.key(), _ -> new ArrayList<>()).add(agent);
             }
         }
         Scope scope =

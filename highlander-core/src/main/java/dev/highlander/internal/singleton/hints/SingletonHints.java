@@ -265,7 +265,7 @@ public final class SingletonHints implements Hints, RoleOwner, LocalSingleton, P
 
     @Override
     public Optional<Key> followedKey() {
-        return settings.machine().map(SameMachineGroup::key).filter(any -> role instanceof FollowerRole);
+        return settings.machine().map(SameMachineGroup::key).filter(_ -> role instanceof FollowerRole);
     }
 
     @Override

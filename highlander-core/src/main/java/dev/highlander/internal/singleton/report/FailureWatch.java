@@ -63,7 +63,7 @@ public final class FailureWatch {
     private synchronized void failed(Throwable failure, Optional<Duration> interval, boolean isOfHandler) {
         Throwable root = Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
                 .limit(MAX_CAUSES)
-                .reduce(failure, (outer, inner) -> inner);
+                .reduce(failure, (_, inner) -> inner);
         heldTerm().flatMap(workOfTerm).ifPresent(work -> {
             series = series.afterFailure(
                     work.view.locks().time().nanos(), root.getClass().getName(), interval, isOfHandler);
@@ -72,7 +72,7 @@ public final class FailureWatch {
     }
 
     Optional<Trouble> trouble(long now) {
-        return heldTerm().flatMap(any -> series.trouble(now));
+        return heldTerm().flatMap(_ -> series.trouble(now));
     }
 
     Optional<Term> heldTerm() {

@@ -382,7 +382,7 @@ public final class SingletonReporter implements Reports {
         long asked = changes;
         // The answer passes through the decisions thread, so that it can't overtake this node's own grant.
         var _ = locks.holder(key)
-                .whenComplete((holder, unreachable) -> decisions.execute(() -> events.execute(() -> {
+                .whenComplete((holder, _) -> decisions.execute(() -> events.execute(() -> {
                     if (changes == asked) {
                         onHolderAnswer(holder == null ? Optional.empty() : holder, again);
                     }

@@ -52,7 +52,7 @@ final class TransactionWatch {
     /** Any thread may ask. */
     Optional<String> whyBlocked(SingletonView singleton) {
         return Optional.ofNullable(blockers.get(singleton.key()))
-                .filter(any -> singleton.hasChild())
+                .filter(_ -> singleton.hasChild())
                 .map(blocker -> "its work may be blocked, because the application waits for a transaction. "
                         + describe(blocker));
     }

@@ -95,7 +95,7 @@ public final class WorkCondition {
         return Stream.concat(
                         hangWatches.stream().map(HangWatch::trouble),
                         failureWatches.stream().map(each -> each.trouble(now)))
-                .filter(any -> view.state() == State.RUNNING)
+                .filter(_ -> view.state() == State.RUNNING)
                 .flatMap(Optional::stream)
                 .min(GRAVE_FIRST);
     }

@@ -137,7 +137,7 @@ public final class SilentProxy implements AutoCloseable {
             Socket client;
             try {
                 client = listener.accept();
-            } catch (IOException e) {
+            } catch (IOException _) {
                 return;
             }
             open.add(client);
@@ -159,7 +159,7 @@ public final class SilentProxy implements AutoCloseable {
             AtomicBoolean isAsked = new AtomicBoolean();
             THREADS.execute(() -> pump(client, server, toServer, isAsked));
             THREADS.execute(() -> pump(server, client, fromServer, isAsked));
-        } catch (IOException e) {
+        } catch (IOException _) {
             close(client);
         }
     }
@@ -183,7 +183,7 @@ public final class SilentProxy implements AutoCloseable {
             }
             gate.pass();
             to.shutdownOutput();
-        } catch (IOException e) {
+        } catch (IOException _) {
             gate.pass();
             close(to);
             close(from);

@@ -50,7 +50,7 @@ public final class MachineLoad implements AutoCloseable {
         try {
             String all = Files.readString(LOAD).split(" ", -1)[3];
             return Integer.parseInt(all.substring(0, all.indexOf('/'))) - 1;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return 0;
         }
     }

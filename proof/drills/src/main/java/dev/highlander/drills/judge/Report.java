@@ -48,7 +48,7 @@ public final class Report {
         Map<Fault, List<Takeover>> byFault = new EnumMap<>(Fault.class);
         for (Takeover takeover : verdict.takeovers()) {
             if (takeover.hit()) {
-                byFault.computeIfAbsent(takeover.fault(), fault -> new ArrayList<>())
+                byFault.computeIfAbsent(takeover.fault(), _ -> new ArrayList<>())
                         .add(takeover);
             }
         }

@@ -63,7 +63,7 @@ public record Verdict(
         return overlaps.stream()
                 .filter(overlap -> takeovers.stream()
                         .filter(takeover -> takeover.at() <= overlap.from())
-                        .reduce((earlier, later) -> later)
+                        .reduce((_, later) -> later)
                         .filter(last -> last.fault() == fault)
                         .isPresent())
                 .map(Overlap::nanos)

@@ -119,7 +119,7 @@ public final class ApiClient implements AutoCloseable {
         });
         try {
             return pending.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
-        } catch (TimeoutException e) {
+        } catch (TimeoutException _) {
             timedOut(link);
             abandon(pending).forEach(old -> old.cancel(true));
             throw Problems.timeout(presentLimit, config);

@@ -76,7 +76,7 @@ public record ApiServerConfig(String server, String namespace, Optional<Path> to
             URI uri = new URI(address);
             boolean isPlain = uri.getUserInfo() == null && uri.getQuery() == null && uri.getFragment() == null;
             host = isPlain && uri.getPort() <= 65_535 && address.matches("https?://.*") ? uri.getHost() : null;
-        } catch (URISyntaxException e) {
+        } catch (URISyntaxException _) {
             host = null;
         }
         if (host == null) {

@@ -33,7 +33,7 @@ public final class Json {
     public static Json parse(String text) {
         try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), text)) {
             return new Json(parser.nextToken() == null ? null : read(parser));
-        } catch (JacksonException e) {
+        } catch (JacksonException _) {
             return new Json(null);
         }
     }

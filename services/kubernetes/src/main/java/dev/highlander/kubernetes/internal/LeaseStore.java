@@ -159,7 +159,7 @@ final class LeaseStore implements Store, ReservingStore, WriteProbe {
                         Optional.of(Problems.of(refusal.get(), "watch", config).problem());
                 return;
             }
-        } catch (StoreException broken) {
+        } catch (StoreException _) {
             // The next list shows whether the server is gone, or only this connection.
         } catch (InterruptedException replaced) {
             if (writes.get() > writesBefore) {

@@ -135,7 +135,7 @@ final class Leases {
         try {
             Instant instant = Instant.parse(time);
             return instant.getEpochSecond() * 1_000_000 + instant.getNano() / 1000;
-        } catch (DateTimeParseException e) {
+        } catch (DateTimeParseException _) {
             return 0;
         }
     }

@@ -92,7 +92,7 @@ final class MongoUrl {
 
     private static ConnectionString parseOffline(String text) {
         try {
-            return new ConnectionString(text, (name, type) -> List.of());
+            return new ConnectionString(text, (_, _) -> List.of());
         } catch (IllegalArgumentException | UnsupportedOperationException e) {
             // The driver's message may quote options, or the whole URL.
             String why = SECRET_OPTION.matcher(text).find()

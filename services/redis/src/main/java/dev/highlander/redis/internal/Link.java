@@ -104,7 +104,7 @@ final class Link implements AutoCloseable {
                 public void write(byte[] bytes, int from, int length) {
                     try {
                         out.write(bytes, from, length);
-                    } catch (IOException hungUp) {
+                    } catch (IOException _) {
                         // A read follows each write, and reports the reason or the end of the connection.
                     }
                 }
@@ -146,7 +146,7 @@ final class Link implements AutoCloseable {
         closed.complete(null);
         try {
             plain.close();
-        } catch (IOException e) {
+        } catch (IOException _) {
             // It is closed all the same.
         }
     }

@@ -163,7 +163,7 @@ final class RedisStore implements Store, ReservingStore, ComparingStore, Volatil
             while (true) {
                 news.add(channel.awaitMessage());
             }
-        } catch (JedisException ended) {
+        } catch (JedisException _) {
             // The next request reports the reason, if it lasts.
         } finally {
             news.add("");

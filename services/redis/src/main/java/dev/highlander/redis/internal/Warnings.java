@@ -47,7 +47,7 @@ final class Warnings {
             losses++;
         }
         generation = reply.text(1);
-        inspectAt.replaceAll((shelf, at) -> time.nanos());
+        inspectAt.replaceAll((_, _) -> time.nanos());
     }
 
     /** Returns the shelves to inspect before a request to {@code shelf}. */
@@ -127,7 +127,7 @@ final class Warnings {
     }
 
     synchronized List<Problem> present() {
-        return Stream.of(loss.filter(any -> time.nanos() < lossUntil), shelfLost(), unstated(), eviction)
+        return Stream.of(loss.filter(_ -> time.nanos() < lossUntil), shelfLost(), unstated(), eviction)
                 .flatMap(Optional::stream)
                 .toList();
     }

@@ -41,7 +41,7 @@ public class Boot4HttpAutoConfiguration {
         @Bean
         @ConditionalOnAddress
         RestClientHttpServiceGroupConfigurer highlanderHttpServices(SingletonRequestsInstaller installer) {
-            return groups -> groups.forEachClient((group, builder) -> installer.addTo(builder));
+            return groups -> groups.forEachClient((_, builder) -> installer.addTo(builder));
         }
     }
 
@@ -54,7 +54,7 @@ public class Boot4HttpAutoConfiguration {
         @ConditionalOnAddress
         WebClientHttpServiceGroupConfigurer highlanderReactiveHttpServices(
                 ReactiveSingletonRequestsInstaller installer) {
-            return groups -> groups.forEachClient((group, builder) -> installer.addTo(builder));
+            return groups -> groups.forEachClient((_, builder) -> installer.addTo(builder));
         }
     }
 }

@@ -82,7 +82,7 @@ public final class Beans {
                     .invoke(null, bean);
             return (boolean) type.getMethod("isMock").invoke(details)
                     && !(boolean) type.getMethod("isSpy").invoke(details);
-        } catch (ReflectiveOperationException absent) {
+        } catch (ReflectiveOperationException _) {
             return false;
         }
     }

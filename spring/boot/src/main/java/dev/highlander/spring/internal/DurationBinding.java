@@ -28,7 +28,7 @@ public final class DurationBinding extends AbstractBindHandler {
         } catch (IllegalArgumentException e) {
             try {
                 return DurationSyntax.parse(text);
-            } catch (DateTimeParseException | NumberFormatException | ArithmeticException neither) {
+            } catch (DateTimeParseException | NumberFormatException | ArithmeticException _) {
                 throw new IllegalArgumentException(e.getMessage() + ". Write it like 30s, 5m or 1h30m.");
             }
         }

@@ -80,7 +80,7 @@ public final class PropertyNameCheck implements BeanFactoryPostProcessor {
     private static String[] namesIn(PropertySource<?> source) {
         try {
             return source instanceof EnumerablePropertySource<?> listed ? listed.getPropertyNames() : new String[0];
-        } catch (IllegalStateException | UnsupportedOperationException e) {
+        } catch (IllegalStateException | UnsupportedOperationException _) {
             return new String[0]; // a composite source may have a part that can't be listed
         }
     }

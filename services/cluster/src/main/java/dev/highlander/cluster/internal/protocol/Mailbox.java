@@ -53,7 +53,7 @@ public final class Mailbox {
     void say(String namespace, String text, Peer self, ClusterView view, long now) {
         Said said = new Said(view.id(), namespace, text);
         for (Peer each : view.members()) {
-            Other other = others.computeIfAbsent(each, peer -> new Other());
+            Other other = others.computeIfAbsent(each, _ -> new Other());
             if (each.equals(self) || other.reads) {
                 actions.add(new Action.Send(each, said));
                 continue;
@@ -74,7 +74,7 @@ public final class Mailbox {
     /** Announces this node to new members. One of them may send a last text and leave, with no time to ask first. */
     void meet(Peer self, ClusterView view, long now) {
         for (Peer each : view.members()) {
-            Other other = others.computeIfAbsent(each, peer -> new Other());
+            Other other = others.computeIfAbsent(each, _ -> new Other());
             if (!each.equals(self) && !other.isGreeted) {
                 greet(each, other, view, now);
             }
@@ -101,7 +101,7 @@ public final class Mailbox {
             return false;
         }
         if (view != null && isMember) {
-            Other other = others.computeIfAbsent(from, peer -> new Other());
+            Other other = others.computeIfAbsent(from, _ -> new Other());
             if (!other.isGreeted || now - other.greetedAt >= CROSSING_NANOS) {
                 greet(from, other, view, now);
             }
@@ -112,7 +112,7 @@ public final class Mailbox {
 
     /** Records that a member can read texts, and sends it the waiting ones. */
     private void reads(Peer member) {
-        Other other = others.computeIfAbsent(member, peer -> new Other());
+        Other other = others.computeIfAbsent(member, _ -> new Other());
         other.reads = true;
         other.waiting.forEach(said -> actions.add(new Action.Send(member, said)));
         other.waiting.clear();

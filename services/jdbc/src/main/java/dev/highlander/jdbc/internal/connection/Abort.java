@@ -60,7 +60,7 @@ public final class Abort {
     public static boolean hasClosed(@Nullable Connection driver) {
         try {
             return driver != null && driver.isClosed();
-        } catch (SQLException | RuntimeException e) {
+        } catch (SQLException | RuntimeException _) {
             return false;
         }
     }
@@ -69,7 +69,7 @@ public final class Abort {
     private static boolean isStillOpen(Connection handle) {
         try {
             return !handle.isClosed();
-        } catch (SQLException discarded) {
+        } catch (SQLException _) {
             return false;
         }
     }
@@ -83,7 +83,7 @@ public final class Abort {
             try {
                 return handle.isWrapperFor(
                         Class.forName(name, false, driverOf(handle).getClass().getClassLoader()));
-            } catch (ClassNotFoundException | SQLException | RuntimeException | AbstractMethodError e) {
+            } catch (ClassNotFoundException | SQLException | RuntimeException | AbstractMethodError _) {
                 return false;
             }
         });
@@ -93,7 +93,7 @@ public final class Abort {
     public static void showToPool(Connection handle) {
         try (Statement statement = handle.createStatement()) {
             statement.execute("select 1"); // MariaDB's driver fails only here
-        } catch (SQLException | RuntimeException expected) {
+        } catch (SQLException | RuntimeException _) {
             // This failure makes the pool evict the connection.
         }
     }
@@ -116,7 +116,7 @@ public final class Abort {
     public static Connection driverOf(Connection handle) {
         try {
             return Objects.requireNonNullElse(handle.unwrap(Connection.class), handle);
-        } catch (SQLException | RuntimeException | AbstractMethodError e) { // it is closed, or does not unwrap
+        } catch (SQLException | RuntimeException | AbstractMethodError _) { // it is closed, or does not unwrap
             return handle;
         }
     }

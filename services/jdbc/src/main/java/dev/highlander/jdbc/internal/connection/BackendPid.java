@@ -23,7 +23,7 @@ public final class BackendPid {
             return driver == null
                     ? SessionQuestion.NO_PID
                     : (int) Class.forName(DRIVER).getMethod("getBackendPID").invoke(driver);
-        } catch (ReflectiveOperationException | RuntimeException e) {
+        } catch (ReflectiveOperationException | RuntimeException _) {
             return SessionQuestion.NO_PID;
         }
     }
@@ -33,7 +33,7 @@ public final class BackendPid {
         try {
             Class<?> type = Class.forName(DRIVER);
             return connection.isWrapperFor(type) ? connection.unwrap(type) : null;
-        } catch (ClassNotFoundException | SQLException | RuntimeException | AbstractMethodError e) {
+        } catch (ClassNotFoundException | SQLException | RuntimeException | AbstractMethodError _) {
             return null;
         }
     }

@@ -69,13 +69,13 @@ public final class DataSourceConnector implements Connector {
             for (Pool kind : POOLS) {
                 Optional<DataSource> found = PoolSettings.pool(source, kind.type);
                 if (found.isPresent()) {
-                    return found.filter(pool -> Getters.STRICT.first(pool, kind.ownSettings, any -> true) == null)
+                    return found.filter(pool -> Getters.STRICT.first(pool, kind.ownSettings, _ -> true) == null)
                             .flatMap(PoolSettings::of)
                             .filter(settings -> settings.inner() == null && hasDriver(settings.url()))
                             .map(DataSourceConnector::connector);
                 }
             }
-        } catch (RuntimeException | LinkageError e) {
+        } catch (RuntimeException | LinkageError _) {
             // The pool does not expose its settings.
         }
         return Optional.empty();
@@ -95,7 +95,7 @@ public final class DataSourceConnector implements Connector {
     private static boolean hasDriver(String url) {
         try {
             return DriverManager.getDriver(url) != null;
-        } catch (SQLException e) {
+        } catch (SQLException _) {
             return false;
         }
     }

@@ -80,7 +80,7 @@ public final class DriverSocket {
             try {
                 Field field = type.getDeclaredField(name);
                 return field.trySetAccessible() ? field.get(owner) : null;
-            } catch (ReflectiveOperationException | LinkageError e) {
+            } catch (ReflectiveOperationException | LinkageError _) {
                 // A superclass may have it.
             }
         }
@@ -135,7 +135,7 @@ public final class DriverSocket {
     private void setResets(boolean resets) {
         try {
             socket.setSoLinger(resets, 0);
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException _) {
             // The socket is closed, or is not one of TCP.
         }
     }
@@ -158,7 +158,7 @@ public final class DriverSocket {
     private void close() {
         try (socket) {
             socket.setSoTimeout(0); // with a timeout, TLS 1.3 would wait that long for the server's answer
-        } catch (IOException e) {
+        } catch (IOException _) {
             // It counts as closed all the same.
         }
     }

@@ -64,7 +64,7 @@ public enum Getters {
                 : method(on.getClass(), name, parameters);
         try {
             return method == null ? null : method.invoke(on, arguments);
-        } catch (IllegalAccessException e) {
+        } catch (IllegalAccessException _) {
             return null;
         } catch (InvocationTargetException e) {
             if (this == LENIENT) {
@@ -92,7 +92,7 @@ public enum Getters {
                 if (this == STRICT || method.trySetAccessible()) {
                     return method;
                 }
-            } catch (NoSuchMethodException e) {
+            } catch (NoSuchMethodException _) {
                 // Another of these types may have it.
             } catch (LinkageError e) { // some method of this type names a class of an absent library
                 if (this == STRICT) {

@@ -52,7 +52,7 @@ public enum KnownDriver {
         protected Optional<Class<?>> computeValue(Class<?> beside) {
             try {
                 return Optional.of(Class.forName(connectionName, false, beside.getClassLoader()));
-            } catch (ClassNotFoundException | LinkageError e) {
+            } catch (ClassNotFoundException | LinkageError _) {
                 return Optional.empty();
             }
         }
@@ -105,7 +105,7 @@ public enum KnownDriver {
                 return handle;
             }
             return handle.isWrapperFor(type) ? (Connection) handle.unwrap(type) : null;
-        } catch (SQLException | RuntimeException | AbstractMethodError e) {
+        } catch (SQLException | RuntimeException | AbstractMethodError _) {
             return null; // it is closed, or does not unwrap
         }
     }

@@ -115,7 +115,7 @@ public final class LogIns {
             if (used) {
                 Abort.inDriver(open);
             }
-        } catch (SQLException | RuntimeException e) {
+        } catch (SQLException | RuntimeException _) {
             // The connection is closed already, or the database will notice that it is gone.
         }
         ClosedSessions.add();

@@ -74,7 +74,7 @@ public record PoolSettings(
     public static Optional<String> urlOf(DataSource source) {
         try {
             return find(source, LENIENT).map(PoolSettings::url);
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return Optional.empty();
         }
     }
@@ -83,14 +83,14 @@ public record PoolSettings(
     public static Properties driverPropertiesOf(DataSource source) {
         try {
             return driverProperties(settings(source, LENIENT), LENIENT);
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return new Properties();
         }
     }
 
     private static Properties driverProperties(Object settings, Getters getters) {
         Properties properties = new Properties();
-        Object shown = getters.first(settings, PROPERTIES, any -> true);
+        Object shown = getters.first(settings, PROPERTIES, _ -> true);
         copy(shown == null ? hiddenProperties(settings) : shown, properties);
         return properties;
     }
@@ -136,7 +136,7 @@ public record PoolSettings(
     /** The statements that {@link #source} executes on each new connection. */
     public List<String> initialSql() {
         Object agroal = agroalFactory(source, LENIENT);
-        Object sql = LENIENT.first(agroal == null ? settings(source, LENIENT) : agroal, INITIAL_SQL, any -> true);
+        Object sql = LENIENT.first(agroal == null ? settings(source, LENIENT) : agroal, INITIAL_SQL, _ -> true);
         Stream<?> all = sql instanceof Collection<?> several ? several.stream() : Stream.ofNullable(sql);
         return all.map(String::valueOf).toList();
     }
@@ -258,7 +258,7 @@ public record PoolSettings(
     private static Optional<Class<?>> load(String type, DataSource beside) {
         try {
             return Optional.of(Class.forName(type, false, beside.getClass().getClassLoader()));
-        } catch (ClassNotFoundException | LinkageError e) {
+        } catch (ClassNotFoundException | LinkageError _) {
             return Optional.empty();
         }
     }
@@ -268,7 +268,7 @@ public record PoolSettings(
             return source.isWrapperFor(type) && source.unwrap(type) instanceof DataSource inner
                     ? Optional.of(inner)
                     : Optional.empty();
-        } catch (SQLException | RuntimeException | LinkageError e) {
+        } catch (SQLException | RuntimeException | LinkageError _) {
             return Optional.empty(); // the wrapper does not support unwrapping
         }
     }
@@ -278,7 +278,7 @@ public record PoolSettings(
     }
 
     private static @Nullable String string(@Nullable Object from, List<String> getters) {
-        return from != null && STRICT.first(from, getters, any -> true) instanceof String text ? text : null;
+        return from != null && STRICT.first(from, getters, _ -> true) instanceof String text ? text : null;
     }
 
     private static void copy(@Nullable Object from, Properties to) {

@@ -28,7 +28,7 @@ public record SessionAsker(Connection connection) implements SessionQuestion.Ask
     @SuppressWarnings("try")
     public String valueOf(String query) throws SQLException {
         try (Statement statement = connection.createStatement();
-                PgQueryMode simple = PgQueryMode.simple(BackendPid.driverOf(connection));
+                var _ = PgQueryMode.simple(BackendPid.driverOf(connection));
                 ResultSet row = statement.executeQuery(query)) {
             row.next();
             return row.getString(1);

@@ -61,7 +61,7 @@ final class AbandonedSessions {
         if (RESETS.putIfAbsent(pool, new ArrayList<>()) == null) {
             Daemons.shared("highlander-resets", () -> endAll(pool)).start();
         }
-        RESETS.computeIfAbsent(pool, any -> new ArrayList<>()).add(new Reset(term, link, System.nanoTime()));
+        RESETS.computeIfAbsent(pool, _ -> new ArrayList<>()).add(new Reset(term, link, System.nanoTime()));
     }
 
     private static void endAll(DataSource pool) {
@@ -98,6 +98,6 @@ final class AbandonedSessions {
     }
 
     private static synchronized void forget(DataSource pool, Reset reset) {
-        RESETS.computeIfAbsent(pool, any -> new ArrayList<>()).remove(reset);
+        RESETS.computeIfAbsent(pool, _ -> new ArrayList<>()).remove(reset);
     }
 }

@@ -180,7 +180,7 @@ final class Clearing {
     }
 
     private static Set<Long> warnedOf(TermFence fence) {
-        return WARNED.computeIfAbsent(fence, any -> ConcurrentHashMap.newKeySet());
+        return WARNED.computeIfAbsent(fence, _ -> ConcurrentHashMap.newKeySet());
     }
 
     private static void warnOnce(TermFence fence, Leftover leftover, Ending ending) {

@@ -399,7 +399,7 @@ public final class Fence {
     private boolean hasUnseenTransaction(Session session) {
         try {
             return transaction == null && !session.isIdle();
-        } catch (SQLException e) {
+        } catch (SQLException _) {
             return true;
         }
     }
@@ -443,7 +443,7 @@ public final class Fence {
                 if (postgres.stateOf(open.driver()) == TransactionState.OPEN) {
                     postgres.handTransactionOn(open.driver());
                 }
-            } catch (SQLException e) {
+            } catch (SQLException _) {
                 Abort.closeQuietly(open.driver());
             }
         }
@@ -494,7 +494,7 @@ public final class Fence {
     private boolean isFencedBehind() {
         try {
             return origin.handle.isWrapperFor(Fence.class);
-        } catch (SQLException | RuntimeException | AbstractMethodError e) {
+        } catch (SQLException | RuntimeException | AbstractMethodError _) {
             return false;
         }
     }

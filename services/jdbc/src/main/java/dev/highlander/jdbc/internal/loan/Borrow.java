@@ -101,7 +101,7 @@ final class Borrow {
 
     private PoolProfile profileOf(DataSource source, KnownPool kind) throws SQLException {
         PoolProfile cached = PoolProfile.cached(source);
-        return cached != null ? cached : detach(() -> PoolProfile.read(source, kind), late -> {});
+        return cached != null ? cached : detach(() -> PoolProfile.read(source, kind), _ -> {});
     }
 
     private <T> T detach(Work<T> work, Consumer<T> late) throws SQLException {
@@ -139,7 +139,7 @@ final class Borrow {
             return known;
         }
         return profile.mayDetachBorrow()
-                ? detach(() -> profile.examine(below), late -> Abort.closeQuietly(handle))
+                ? detach(() -> profile.examine(below), _ -> Abort.closeQuietly(handle))
                 : profile.examine(below);
     }
 

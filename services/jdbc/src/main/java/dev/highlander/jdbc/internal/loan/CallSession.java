@@ -90,7 +90,7 @@ final class CallSession {
     private @Nullable Answer askLocks(SessionQuestion question) {
         try {
             return reserver.askAboutSession(question);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException _) {
             return null; // the lock service reports its own outage
         }
     }

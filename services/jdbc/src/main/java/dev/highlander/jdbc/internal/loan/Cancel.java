@@ -41,7 +41,7 @@ final class Cancel {
         try {
             Class<?> type = Class.forName("org.postgresql.PGConnection");
             return own == null && connection.isWrapperFor(type) ? connection.unwrap(type) : own;
-        } catch (ClassNotFoundException | SQLFeatureNotSupportedException | AbstractMethodError e) {
+        } catch (ClassNotFoundException | SQLFeatureNotSupportedException | AbstractMethodError _) {
             return own;
         }
     }

@@ -170,7 +170,7 @@ final class Cut {
                 handle.rollback();
                 KnownPool.TOMCAT.below(handle).close();
             }
-        } catch (SQLException | RuntimeException expected) {
+        } catch (SQLException | RuntimeException _) {
             // This failure makes HikariCP evict the aborted connection. Otherwise the next user would get it.
         }
         Abort.closeQuietly(handle);

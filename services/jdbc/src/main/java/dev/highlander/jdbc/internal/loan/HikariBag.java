@@ -97,7 +97,7 @@ final class HikariBag {
         try {
             Object pool = fields == null ? null : fields.poolOfSource.get(source);
             return fields != null && pool != null && !fields.maySuspend.getBoolean(source) && fields.offersAtOnce(pool);
-        } catch (ReflectiveOperationException e) {
+        } catch (ReflectiveOperationException _) {
             return false;
         }
     }
@@ -173,7 +173,7 @@ final class HikariBag {
         try {
             Object pool = fields == null ? null : fields.poolOfSource.get(source); // null until the pool has started
             return fields == null || pool == null ? null : fields.recentListsOf(pool);
-        } catch (IllegalAccessException e) {
+        } catch (IllegalAccessException _) {
             return null;
         }
     }

@@ -97,7 +97,7 @@ public enum KnownPool {
             Object[] arguments = {type.getField("RAW_CONNECTION").get(null)};
             return type.getMethod("rawConnectionOperation", Method.class, Object.class, Object[].class)
                     .invoke(handle, identity, null, arguments);
-        } catch (ReflectiveOperationException e) {
+        } catch (ReflectiveOperationException _) {
             return Abort.driverOf(handle);
         }
     }

@@ -72,7 +72,7 @@ final class Loan {
             if (!hasEnded && tied != null && tied.calls.isEmpty() && tied.handle.isClosed()) {
                 end();
             }
-        } catch (SQLException | RuntimeException e) {
+        } catch (SQLException | RuntimeException _) {
             end(); // some pools refuse each call on a connection that was given back
         }
         return hasEnded;

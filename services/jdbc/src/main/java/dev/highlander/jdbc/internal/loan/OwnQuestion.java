@@ -14,7 +14,7 @@ interface OwnQuestion<T> {
         try {
             boolean isOfHikari = target.getClass().getName().startsWith("com.zaxxer.hikari.");
             return question.askOf(isOfHikari ? target.unwrap(type) : target);
-        } catch (SQLException | RuntimeException | AbstractMethodError e) {
+        } catch (SQLException | RuntimeException | AbstractMethodError _) {
             return UNKNOWN;
         }
     }

@@ -81,7 +81,7 @@ final class PoolProfile {
             Route route = routeOf(below, Wrappers.examine(below, url));
             routes.put(below.getClass().getName(), route);
             return route;
-        } catch (SQLException | RuntimeException | LinkageError e) {
+        } catch (SQLException | RuntimeException | LinkageError _) {
             // Wrong rows are worse than a halt. The next borrow asks again, because this connection may just be broken.
             wrapper = Wrappers.nameOf(below);
             return Route.IN_PLACE;

@@ -16,10 +16,9 @@ final class Proxies {
         @Override
         protected Optional<Constructor<?>> computeValue(Class<?> type) {
             try {
-                Object sample = Proxy.newProxyInstance(
-                        type.getClassLoader(), interfacesOf(type), (self, method, arguments) -> self);
+                Object sample = Proxy.newProxyInstance(type.getClassLoader(), interfacesOf(type), (self, _, _) -> self);
                 return Optional.of(sample.getClass().getConstructor(InvocationHandler.class));
-            } catch (IllegalArgumentException | NoSuchMethodException | LinkageError e) {
+            } catch (IllegalArgumentException | NoSuchMethodException | LinkageError _) {
                 return Optional.empty();
             }
         }
@@ -34,7 +33,7 @@ final class Proxies {
             return constructor != null
                     ? constructor.newInstance(handler)
                     : Proxy.newProxyInstance(Proxies.class.getClassLoader(), new Class<?>[] {type}, handler);
-        } catch (ReflectiveOperationException e) { // the proxy's module does not export its class
+        } catch (ReflectiveOperationException _) { // the proxy's module does not export its class
             return Proxy.newProxyInstance(target.getClass().getClassLoader(), interfacesOf(target.getClass()), handler);
         }
     }

@@ -94,8 +94,7 @@ public final class TaskScope extends Scope {
     private void watch() {
         noteRemainingTime();
         pollLater(List.of(
-                term.onStop((ConnectionHook<StopReason>) why -> cutAllIfDue()),
-                reserver.afterOutage(this::reconnected)));
+                term.onStop((ConnectionHook<StopReason>) _ -> cutAllIfDue()), reserver.afterOutage(this::reconnected)));
     }
 
     private void pollLater(List<Subscription> hooks) {

@@ -368,7 +368,7 @@ final class TiedConnection {
     }
 
     private Optional<Object> detach(Work<Optional<Object>> work) throws SQLException {
-        return DetachedCall.run(scope.keyName, work, this::giveUp, late -> {});
+        return DetachedCall.run(scope.keyName, work, this::giveUp, _ -> {});
     }
 
     private Optional<Object> detachBriefly(Work<Optional<Object>> work) throws SQLException {

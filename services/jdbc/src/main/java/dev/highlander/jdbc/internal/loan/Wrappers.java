@@ -86,7 +86,7 @@ final class Wrappers {
     private static @Nullable Driver driverOf(String url) {
         try {
             return DriverManager.getDriver(url);
-        } catch (SQLException e) {
+        } catch (SQLException _) {
             return null;
         }
     }
@@ -114,7 +114,7 @@ final class Wrappers {
             Driver opener = driverOf(poolUrl);
             return !libraryOf(owner).equals(libraryOf(nameOf(connection)))
                     && (opener == null || !opener.acceptsURL(reported));
-        } catch (SQLException | RuntimeException e) {
+        } catch (SQLException | RuntimeException _) {
             return false; // some drivers report no URL, or one that no driver accepts
         }
     }

@@ -33,7 +33,7 @@ final class RequestBackoff {
     }
 
     void failed(Request request, boolean isRefused, long now) {
-        Setback setback = byKind.computeIfAbsent(kindOf(request), first -> new Setback());
+        Setback setback = byKind.computeIfAbsent(kindOf(request), _ -> new Setback());
         setback.failures++;
         setback.retryAt = now + (isRefused ? rules.backoff(setback.failures) : rules.pause(setback.failures));
         if (request instanceof Request.Batch batch) {

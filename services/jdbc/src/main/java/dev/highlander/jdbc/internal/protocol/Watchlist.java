@@ -57,7 +57,7 @@ final class Watchlist {
     /** Asks for the announcement of a key. {@code holder} is null if the key is changing hands. */
     void seek(String key, @Nullable String holder) {
         if (listens) {
-            Sought one = sought.computeIfAbsent(key, first -> new Sought());
+            Sought one = sought.computeIfAbsent(key, _ -> new Sought());
             if (holder == null || !holder.equals(one.holder)) {
                 one.misses = 0;
             }
@@ -74,8 +74,8 @@ final class Watchlist {
         }
         TermRow term = one.term;
         one.term = null;
-        terms.computeIfPresent(term.processes(), (processes, lives) -> {
-            lives.computeIfPresent(term.life(), (life, tokens) -> {
+        terms.computeIfPresent(term.processes(), (_, lives) -> {
+            lives.computeIfPresent(term.life(), (_, tokens) -> {
                 tokens.remove(key);
                 return tokens.isEmpty() ? null : tokens;
             });
@@ -102,8 +102,8 @@ final class Watchlist {
             if (term != null) {
                 one.term = term;
                 one.misses = 0;
-                terms.computeIfAbsent(term.processes(), first -> new TreeMap<>())
-                        .computeIfAbsent(term.life(), first -> new TreeMap<>())
+                terms.computeIfAbsent(term.processes(), _ -> new TreeMap<>())
+                        .computeIfAbsent(term.life(), _ -> new TreeMap<>())
                         .put(key, term.token());
             } else if (one.misses < REREADS) {
                 reread.add(key);

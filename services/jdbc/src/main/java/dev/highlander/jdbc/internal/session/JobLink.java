@@ -167,7 +167,7 @@ final class JobLink {
         try {
             borrowed.setAutoCommit(autoCommit);
             borrowed.close();
-        } catch (SQLException | RuntimeException e) {
+        } catch (SQLException | RuntimeException _) {
             LogIns.close(borrowed, true);
         }
     }

@@ -66,7 +66,7 @@ final class NodeJobRecords extends TableJobRecords implements ReservationShelf.S
             return Optional.empty();
         }
         try {
-            Optional<Problem> absence = call(table -> table.absence(false), any -> true);
+            Optional<Problem> absence = call(table -> table.absence(false), _ -> true);
             isPresent = absence.isEmpty();
             return absence;
         } catch (Failure e) {

@@ -29,12 +29,12 @@ public abstract class TableJobRecords implements JobRecords, ConditionalReads, K
         return new TableJobRecords() {
             @Override
             public Optional<Problem> absence() {
-                return call(table -> table.absence(true), any -> true);
+                return call(table -> table.absence(true), _ -> true);
             }
 
             @Override
             public Problem forWriter(Problem absence) {
-                return call(JobTable::refusalOfWrites, any -> true).orElse(absence);
+                return call(JobTable::refusalOfWrites, _ -> true).orElse(absence);
             }
 
             @Override
@@ -55,17 +55,17 @@ public abstract class TableJobRecords implements JobRecords, ConditionalReads, K
 
     @Override
     public Map<String, String> read(Collection<String> ids) {
-        return ids.isEmpty() ? Map.of() : call(table -> table.read(ids), any -> true);
+        return ids.isEmpty() ? Map.of() : call(table -> table.read(ids), _ -> true);
     }
 
     @Override
     public Map<String, String> reread(Map<String, String> known) {
-        return call(table -> table.reread(known), any -> true);
+        return call(table -> table.reread(known), _ -> true);
     }
 
     @Override
     public Map<String, String> readAll() {
-        return call(JobTable::readAll, any -> true);
+        return call(JobTable::readAll, _ -> true);
     }
 
     /** A second attempt that finds another text proves nothing, because the first attempt may have written it. */
@@ -77,7 +77,7 @@ public abstract class TableJobRecords implements JobRecords, ConditionalReads, K
 
     @Override
     public Map<String, String> readKeyRecords() {
-        return call(JobTable::readKeyRecords, any -> true);
+        return call(JobTable::readKeyRecords, _ -> true);
     }
 
     @Override
@@ -93,27 +93,27 @@ public abstract class TableJobRecords implements JobRecords, ConditionalReads, K
     private final class Outputs implements OutputStore {
         @Override
         public String version(Key key) {
-            return call(table -> table.outputs().version(key), any -> true);
+            return call(table -> table.outputs().version(key), _ -> true);
         }
 
         @Override
         public boolean replace(Key key, String expected, String version, byte[] content) {
-            return call(table -> table.outputs().replace(key, expected, version, content, Instant.now()), any -> true);
+            return call(table -> table.outputs().replace(key, expected, version, content, Instant.now()), _ -> true);
         }
 
         @Override
         public Optional<byte[]> read(Key key) {
-            return call(table -> table.outputs().read(key), any -> true);
+            return call(table -> table.outputs().read(key), _ -> true);
         }
 
         @Override
         public void remove(Key key) {
-            var _ = call(table -> table.outputs().remove(key), any -> true);
+            var _ = call(table -> table.outputs().remove(key), _ -> true);
         }
 
         @Override
         public void retain(Collection<Key> keys) {
-            var _ = call(table -> table.outputs().retain(keys, Instant.now()), any -> true);
+            var _ = call(table -> table.outputs().retain(keys, Instant.now()), _ -> true);
         }
     }
 }

@@ -91,7 +91,7 @@ final class TableLink {
         if (!over.getAndSet(true)) {
             connection.cancel(false);
             var _ = connection.thenAccept(logIns::abort);
-            jobs.add(new Job(new Request.ReadServer(), result -> {})); // wakes the thread, which then ends
+            jobs.add(new Job(new Request.ReadServer(), _ -> {})); // wakes the thread, which then ends
         }
     }
 
@@ -107,7 +107,7 @@ final class TableLink {
                 }
                 job.result.accept(result);
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } finally {
             abort();

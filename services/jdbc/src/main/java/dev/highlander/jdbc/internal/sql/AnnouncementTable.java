@@ -35,7 +35,7 @@ final class AnnouncementTable {
         problem = null;
         unlessUnusable(0L, () -> {
             if (statements
-                    .tryToQuery(Sql.of("select count(*) from " + NAME + " where key_id = '-'"), row -> true)
+                    .tryToQuery(Sql.of("select count(*) from " + NAME + " where key_id = '-'"), _ -> true)
                     .isEmpty()) {
                 return SideTable.ANNOUNCEMENTS.createAndUse(statements, PRIVILEGES, this::probeWrites);
             }

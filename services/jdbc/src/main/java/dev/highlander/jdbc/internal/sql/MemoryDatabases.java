@@ -27,7 +27,7 @@ public final class MemoryDatabases {
     /** Whether it is certain that no child still runs with a key from an earlier database at the same URL. */
     static boolean excludesEarlierCopy(Object node, String url, String incarnation) {
         String prefix = url + "\n";
-        USED.computeIfAbsent(node, first -> ConcurrentHashMap.newKeySet()).add(prefix + incarnation);
+        USED.computeIfAbsent(node, _ -> ConcurrentHashMap.newKeySet()).add(prefix + incarnation);
         return !isServed()
                 && USED.values().stream()
                         .flatMap(Set::stream)

@@ -89,7 +89,7 @@ final class OtherAuthorities {
             return;
         }
         Moment now = Moment.now(time);
-        Beats beats = beatsBySchema.computeIfAbsent(schema, first -> new Beats(new TableRules(identity.lease())));
+        Beats beats = beatsBySchema.computeIfAbsent(schema, _ -> new Beats(new TableRules(identity.lease())));
         beats.read(nodes, now, now);
         for (KeyRow row : rows) {
             if (row.life() != null && beats.isAlive(row.life(), now.at())) {

@@ -20,7 +20,7 @@ final class PostgresStatement {
     private static @Nullable Class<?> find() {
         try {
             return Class.forName("org.postgresql.PGConnection");
-        } catch (ClassNotFoundException e) {
+        } catch (ClassNotFoundException _) {
             return null;
         }
     }

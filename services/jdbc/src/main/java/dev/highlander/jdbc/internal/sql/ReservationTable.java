@@ -57,7 +57,7 @@ public final class ReservationTable {
         return rights != null
                 && statements.dialect() == Dialect.POSTGRES
                 && !statements
-                        .query(Sql.of(LACKS_RIGHTS, statements.fullPrefix() + SideTable.JOBS.table), row -> true)
+                        .query(Sql.of(LACKS_RIGHTS, statements.fullPrefix() + SideTable.JOBS.table), _ -> true)
                         .isEmpty();
     }
 

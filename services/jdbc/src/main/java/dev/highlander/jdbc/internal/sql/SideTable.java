@@ -111,7 +111,7 @@ enum SideTable {
      */
     <T> T createAndUse(Statements statements, String privileges, Work<T> work) throws SQLException, RefusedException {
         if (statements
-                .tryToQuery(Sql.of("select id from highlander_server"), row -> true)
+                .tryToQuery(Sql.of("select id from highlander_server"), _ -> true)
                 .isEmpty()) {
             throw new RefusedException(EmptiedSchemas.PROBLEM);
         }

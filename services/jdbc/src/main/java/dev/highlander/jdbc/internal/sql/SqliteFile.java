@@ -38,7 +38,7 @@ record SqliteFile(String path, Optional<Object> key) {
         try {
             return Optional.ofNullable(Files.readAttributes(Path.of(path), BasicFileAttributes.class)
                     .fileKey());
-        } catch (IOException | InvalidPathException e) {
+        } catch (IOException | InvalidPathException _) {
             return Optional.empty();
         }
     }

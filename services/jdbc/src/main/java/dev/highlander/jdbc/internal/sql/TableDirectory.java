@@ -99,7 +99,7 @@ public final class TableDirectory {
             return new Claimed(
                     id,
                     new LastTerm(
-                            key, token, end, node, Optional.of(Instant.ofEpochMilli(token)), node.map(any -> lease)));
+                            key, token, end, node, Optional.of(Instant.ofEpochMilli(token)), node.map(_ -> lease)));
         }
     }
 
@@ -279,7 +279,7 @@ public final class TableDirectory {
     private static boolean works(Connection connection) {
         try {
             return connection.isValid(CHECK_SECONDS);
-        } catch (SQLException | RuntimeException e) {
+        } catch (SQLException | RuntimeException _) {
             return false;
         }
     }

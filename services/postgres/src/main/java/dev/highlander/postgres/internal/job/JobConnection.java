@@ -93,7 +93,7 @@ public final class JobConnection implements AutoCloseable {
 
     /** For a program that is not a node. */
     JobConnection(Connector connector, String name, Lease lease) {
-        this(connector, name, lease, () -> 0, user -> {}, true);
+        this(connector, name, lease, () -> 0, _ -> {}, true);
     }
 
     private JobConnection(

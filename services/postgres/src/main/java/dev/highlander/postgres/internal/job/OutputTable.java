@@ -91,7 +91,7 @@ final class OutputTable implements OutputStore {
     }
 
     private boolean exists() {
-        return byDefault.hindrance(found).isEmpty() && connection.ask((on, again) -> found.exists(on));
+        return byDefault.hindrance(found).isEmpty() && connection.ask((on, _) -> found.exists(on));
     }
 
     private boolean write(String sql, Object... parameters) {
@@ -100,7 +100,7 @@ final class OutputTable implements OutputStore {
 
     private <T> T use(String privileges, Use<T> use) {
         byDefault.require(found);
-        return connection.ask((on, again) -> found.use(on, privileges, table -> use.of(on, table)));
+        return connection.ask((on, _) -> found.use(on, privileges, table -> use.of(on, table)));
     }
 
     private String within(String sql, String table) {

@@ -105,7 +105,7 @@ public final class PostgresReservations implements ReservationShelf {
 
     @Override
     public boolean replace(String id, String expected, String text) {
-        return write(id, expected, text, any -> true);
+        return write(id, expected, text, _ -> true);
     }
 
     @Override
@@ -158,7 +158,7 @@ public final class PostgresReservations implements ReservationShelf {
 
     @Override
     public Map<String, String> busySessions() {
-        List<Map.Entry<String, String>> rows = session.questions.await((mark, on) -> Query.all(
+        List<Map.Entry<String, String>> rows = session.questions.await((_, on) -> Query.all(
                 on,
                 PostgresPrimary.only(PostgresSessionQuery.BUSY_SESSIONS),
                 List.of(),
@@ -168,7 +168,7 @@ public final class PostgresReservations implements ReservationShelf {
 
     @Override
     public List<SilentTransaction> silentTransactions(Duration atLeast) {
-        return session.questions.await((mark, on) -> Query.all(
+        return session.questions.await((_, on) -> Query.all(
                 on,
                 PostgresSessionQuery.SILENT_TRANSACTIONS,
                 List.of(atLeast.toMillis()),
@@ -187,7 +187,7 @@ public final class PostgresReservations implements ReservationShelf {
 
     @Override
     public SessionQuestion.Answer askAboutSession(SessionQuestion question) {
-        return session.questions.await((mark, on) -> session.servers.answer(question, new Asker(on)::ask));
+        return session.questions.await((_, on) -> session.servers.answer(question, new Asker(on)::ask));
     }
 
     @Override

@@ -84,7 +84,7 @@ public sealed interface Message {
                 case "back" -> words.length < 2 ? null : about(words[1], Back::new);
                 default -> null;
             };
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             return null;
         }
     }

@@ -185,7 +185,7 @@ final class Tenures {
     }
 
     private Set<Tenure> byPhase(Phase phase) {
-        return byPhase.computeIfAbsent(phase, none -> new LinkedHashSet<>());
+        return byPhase.computeIfAbsent(phase, _ -> new LinkedHashSet<>());
     }
 
     /** The digest of the locks that this session should hold, in the form in which the server computes it. */

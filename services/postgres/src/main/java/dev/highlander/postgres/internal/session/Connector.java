@@ -84,7 +84,7 @@ public interface Connector {
         public void discard() {
             try {
                 close();
-            } catch (SQLException e) {
+            } catch (SQLException _) {
                 // Nobody needs the connection any more.
             }
         }
@@ -93,7 +93,7 @@ public interface Connector {
         public void abort() {
             try {
                 Query.abort(connection);
-            } catch (SQLException | RuntimeException e) {
+            } catch (SQLException | RuntimeException _) {
                 // The connection is being discarded anyway.
             }
             giveBack();
@@ -103,7 +103,7 @@ public interface Connector {
         private void giveBack() {
             try {
                 connection.close();
-            } catch (SQLException | RuntimeException e) {
+            } catch (SQLException | RuntimeException _) {
                 // The pool will notice that the connection is closed.
             }
             ClosedSessions.add();

@@ -59,7 +59,7 @@ final class LogIns {
                 }
                 try {
                     return first.get(apart, TimeUnit.NANOSECONDS);
-                } catch (TimeoutException | InterruptedException e) {
+                } catch (TimeoutException | InterruptedException _) {
                     // The next attempt is due.
                 }
             }

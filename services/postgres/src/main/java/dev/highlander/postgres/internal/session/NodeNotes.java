@@ -76,7 +76,7 @@ final class NodeNotes {
         }
         try {
             var _ = load(table);
-        } catch (RefusedException e) {
+        } catch (RefusedException _) {
             // The condition and the log show the problem.
         }
         return true;

@@ -212,7 +212,7 @@ public final class PoolerCheck {
     private void tryToUnlock() throws Exception {
         try (Connector.Link again = connector.connect(timeoutMillis)) {
             Query.one(prepared(again), Sql.GIVE_SHARED_LOCK_BACK, SCRATCH.classId(), SCRATCH.objId());
-        } catch (SQLException e) {
+        } catch (SQLException _) {
             // The lock blocks nobody, because its number is random.
         }
     }

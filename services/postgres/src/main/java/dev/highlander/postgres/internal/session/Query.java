@@ -199,7 +199,7 @@ public final class Query {
     /** Sends each part of {@code statement} as a simple query, with the parameters in its text, if {@link #canSendSimply}. */
     @SuppressWarnings("try")
     static void executeSimply(PreparedStatement statement) throws SQLException {
-        try (PgQueryMode simple = PgQueryMode.simple(driverOf(statement.getConnection()))) {
+        try (var _ = PgQueryMode.simple(driverOf(statement.getConnection()))) {
             statement.execute();
         }
     }

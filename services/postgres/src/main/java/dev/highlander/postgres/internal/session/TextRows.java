@@ -78,7 +78,7 @@ public record TextRows(
     private Map<String, String> query(String sql, List<String> parameters) throws SQLException {
         Query.Reader<Map.Entry<String, String>> entry = row -> Map.entry(row.getString(1), row.getString(2));
         return Query.all(connection, source.within(lockMillis, sql), parameters, entry).stream()
-                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, (first, second) -> second));
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, (_, second) -> second));
     }
 
     /** Writes a text, whatever it was. An empty text removes it. */

@@ -142,7 +142,7 @@ public final class UrlConnector implements Connector {
             if (last != null) {
                 last.close();
             }
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The socket is being discarded anyway.
         }
     }
@@ -163,7 +163,7 @@ public final class UrlConnector implements Connector {
         Class<?> ours = WakeableSocketFactory.class;
         try {
             return Class.forName(ours.getName(), false, Driver.class.getClassLoader()) == ours;
-        } catch (ClassNotFoundException e) {
+        } catch (ClassNotFoundException _) {
             return false;
         }
     }

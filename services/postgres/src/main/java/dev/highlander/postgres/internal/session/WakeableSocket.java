@@ -56,7 +56,7 @@ public final class WakeableSocket extends Socket implements Connector.Waker {
         woken.set(true);
         try {
             selector.wakeup();
-        } catch (ClosedSelectorException e) {
+        } catch (ClosedSelectorException _) {
             // The socket is closed, so no reader is waiting.
         }
     }
@@ -186,7 +186,7 @@ public final class WakeableSocket extends Socket implements Connector.Waker {
         register(what);
         boolean interrupted = Thread.interrupted(); // otherwise select would not wait
         try {
-            selector.select(ready -> {}, millis);
+            selector.select(_ -> {}, millis);
         } finally {
             if (interrupted) {
                 Thread.currentThread().interrupt();

@@ -85,7 +85,7 @@ public final class ClientCertificate {
                             .allMatch(permission -> permission.name().startsWith("OWNER_"))
                     && Files.size(key) <= PasswordFile.MAX_BYTES
                     && Files.readString(key, StandardCharsets.ISO_8859_1).startsWith("-----BEGIN PRIVATE KEY-----");
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }
@@ -96,7 +96,7 @@ public final class ClientCertificate {
                     .generateCertificate(in)
                     .getPublicKey()
                     .getAlgorithm());
-        } catch (IOException | CertificateException e) {
+        } catch (IOException | CertificateException _) {
             return Optional.empty(); // the driver reports this when it connects
         }
     }

@@ -68,6 +68,6 @@ final class Follower implements Store.Viewer {
     }
 
     Map<String, Item> first() throws InterruptedException {
-        return await("all records", any -> true);
+        return await("all records", _ -> true);
     }
 }

@@ -63,7 +63,7 @@ class Keys {
     }
 
     void claim(long claim, String name, String key, boolean isShared) {
-        Contest contest = contests.computeIfAbsent(name, any -> new Contest(name, key, isShared));
+        Contest contest = contests.computeIfAbsent(name, _ -> new Contest(name, key, isShared));
         contest.claims.add(claim);
         byClaim.put(claim, contest);
     }

@@ -107,7 +107,7 @@ public record ParsedRecord(Item item, boolean isSealed, long seenAt) {
         try {
             long number = Long.parseLong(content().fact(fact));
             return number < 0 || number > HIGHEST_NUMBER ? 0 : number;
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             return 0;
         }
     }

@@ -61,7 +61,7 @@ final class SeenLeases {
     void vanished(String life, long now) {
         byLife.values().removeIf(seen -> seen.countsUntil <= now);
         byLife.computeIfPresent(
-                life, (any, seen) -> new Seen(seen.namespace, seen.lease, now + rules.countsFor(seen.lease)));
+                life, (_, seen) -> new Seen(seen.namespace, seen.lease, now + rules.countsFor(seen.lease)));
     }
 
     /**

@@ -157,7 +157,7 @@ public class StoreProtocol {
                     .equals(identity.namespace().name())) {
                 List<String> texts =
                         peerMailbox.hear(item.name(), item.content().fact(ParsedRecord.SAID));
-                texts.stream().filter(any -> hasListed).forEach(text -> actions.add(new Action.Told(text)));
+                texts.stream().filter(_ -> hasListed).forEach(text -> actions.add(new Action.Told(text)));
             }
         }
         peerMailbox.forgetLives(name -> view.get(name) == null);

@@ -72,7 +72,7 @@ final class View {
         (isLife ? lives : keys).put(parsed.name(), parsed);
         if (!isLife && !parsed.life().isEmpty()) {
             keysOfLife
-                    .computeIfAbsent(parsed.life(), any -> new LinkedHashSet<>())
+                    .computeIfAbsent(parsed.life(), _ -> new LinkedHashSet<>())
                     .add(parsed.name());
         }
     }
@@ -81,8 +81,7 @@ final class View {
         lives.remove(name);
         ParsedRecord key = keys.remove(name);
         if (key != null) {
-            keysOfLife.computeIfPresent(
-                    key.life(), (life, names) -> names.remove(name) && names.isEmpty() ? null : names);
+            keysOfLife.computeIfPresent(key.life(), (_, names) -> names.remove(name) && names.isEmpty() ? null : names);
         }
     }
 

@@ -211,7 +211,7 @@ public final class StoreDirectory implements KeyDirectory, LeasedDirectory {
             return record.key().isEmpty()
                     ? Optional.empty()
                     : Optional.of(Key.parse(record.key())).filter(key -> !(key instanceof Key.Named) || isOurs(record));
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return Optional.empty();
         }
     }

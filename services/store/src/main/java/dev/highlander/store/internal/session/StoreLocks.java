@@ -105,7 +105,7 @@ public final class StoreLocks implements Locks {
 
     private Optional<Holder> holderOf(ParsedRecord key) {
         ParsedRecord life = key.life().isEmpty() ? null : read(key.life()).orElse(null);
-        return StoreDirectory.holder(key, life).filter(any -> life == null || !session.silentLives.has(life));
+        return StoreDirectory.holder(key, life).filter(_ -> life == null || !session.silentLives.has(life));
     }
 
     private Optional<ParsedRecord> read(String name) {

@@ -60,7 +60,7 @@ final class StoreNotes implements NoteBoard.Store {
                     });
                     return all;
                 })
-                .whenComplete((all, failure) -> {
+                .whenComplete((_, failure) -> {
                     if (failure != null) {
                         loaded.accept(failure.getCause() == null ? failure : failure.getCause());
                         told.completeExceptionally(failure);
@@ -71,7 +71,7 @@ final class StoreNotes implements NoteBoard.Store {
 
     private synchronized <T> CompletableFuture<T> inTurn(Supplier<T> request) {
         CompletableFuture<T> result =
-                last.handleAsync((earlier, failure) -> request.get(), work -> time.fork("highlander-notes", work));
+                last.handleAsync((_, _) -> request.get(), work -> time.fork("highlander-notes", work));
         last = result;
         return result;
     }

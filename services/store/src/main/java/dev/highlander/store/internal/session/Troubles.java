@@ -83,7 +83,7 @@ final class Troubles {
 
     /** Forgets an outage that a write to a key has met, since that write may never be repeated. */
     void confirmed() {
-        failures.computeIfPresent(Kind.OTHER, (kind, failure) -> failure.isRefusal() ? failure : null);
+        failures.computeIfPresent(Kind.OTHER, (_, failure) -> failure.isRefusal() ? failure : null);
     }
 
     /** This warning stays, because the danger begins only when this node leads and the other elector can't be seen. */

@@ -14,7 +14,7 @@ public final class LastTransitions implements SingletonListener {
 
     @Override
     public void changed(Transition transition) {
-        last.compute(transition.key(), (key, old) -> transition.to() == State.CLOSED ? null : transition);
+        last.compute(transition.key(), (_, _) -> transition.to() == State.CLOSED ? null : transition);
     }
 
     public Optional<Transition> of(Key key) {

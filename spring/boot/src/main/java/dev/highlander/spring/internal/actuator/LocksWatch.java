@@ -40,7 +40,7 @@ public final class LocksWatch extends NodeHealth {
         } else {
             stopped.remove(singleton);
         }
-        ofBeans.compute(singleton, (same, earlier) -> problem);
+        ofBeans.compute(singleton, (_, _) -> problem);
     }
 
     /** Notes whether the application has switched the schedules or the listener of {@code key} off. */

@@ -38,7 +38,7 @@ final class PoolWait {
                 layer = layer.inner();
             }
             return Optional.empty();
-        } catch (SQLException | RuntimeException e) {
+        } catch (SQLException | RuntimeException _) {
             return Optional.empty(); // the wrapper does not tell what it wraps
         }
     }
@@ -61,7 +61,7 @@ final class PoolWait {
                 }
                 return Optional.of(
                         Duration.ofMillis(Math.addExact(pool.getConnectionTimeout(), pool.getValidationTimeout())));
-            } catch (SQLException | RuntimeException | LinkageError e) {
+            } catch (SQLException | RuntimeException | LinkageError _) {
                 return Optional.empty(); // the pool hides its settings
             }
         }

@@ -114,7 +114,7 @@ public record PoolWaitCheck(Lease lease, boolean halts) {
                     .map(settings -> settings.logIn().properties().get("socketTimeout"))
                     .orElse(0);
             return !(url + "&socketTimeout=" + timeout).matches("(?is).*[?&]socketTimeout=0*[1-9].*");
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return false; // the pool hides its settings
         }
     }
@@ -130,7 +130,7 @@ public record PoolWaitCheck(Lease lease, boolean halts) {
     private static boolean isPostgres(DataSource source) {
         try {
             return PostgresService.isPostgres(source);
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return false;
         }
     }
@@ -174,7 +174,7 @@ public record PoolWaitCheck(Lease lease, boolean halts) {
         static boolean is(DataSource source) {
             try {
                 return source.isWrapperFor(TermDataSource.class);
-            } catch (SQLException | RuntimeException e) {
+            } catch (SQLException | RuntimeException _) {
                 return true; // unknown, so no warning
             }
         }

@@ -316,7 +316,7 @@ public final class TermConnections extends AbstractBeanFactoryAwareAdvisingPostP
             if (call.getArguments()[0] instanceof Connection connection && Proxy.isProxyClass(connection.getClass())) {
                 try {
                     ((ProxyMethodInvocation) call).setArguments(connection.unwrap(ProxyConnection.class));
-                } catch (SQLException e) {
+                } catch (SQLException _) {
                     // The connection is of another pool, or it is aborted and leaves its pool anyway.
                 }
             }
@@ -337,7 +337,7 @@ public final class TermConnections extends AbstractBeanFactoryAwareAdvisingPostP
                     pool.setAccessible(true);
                 }
                 return pool;
-            } catch (RuntimeException e) {
+            } catch (RuntimeException _) {
                 return null; // metrics of the pool are missing then
             }
         }

@@ -50,7 +50,7 @@ public final class PublishedAddress implements SmartLifecycle {
         Duration delay = FrameworkAccess.timeToInformCallers(highlander);
         try {
             Thread.sleep(delay);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

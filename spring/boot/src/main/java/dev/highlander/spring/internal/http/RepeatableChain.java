@@ -30,7 +30,7 @@ public record RepeatableChain(List<ClientHttpRequestInterceptor> interceptors, C
                     .getDeclaredField("iterator");
             ReflectionUtils.makeAccessible(iterator);
             return iterator;
-        } catch (ClassNotFoundException | NoSuchFieldException e) {
+        } catch (ClassNotFoundException | NoSuchFieldException _) {
             return null;
         }
     }

@@ -84,7 +84,7 @@ public final class SingletonRoutes implements AutoCloseable {
             IOException named = failure.getClass().getConstructor(String.class).newInstance(describe(where, failure));
             named.initCause(failure);
             return Optional.of(named);
-        } catch (ReflectiveOperationException | IllegalStateException e) {
+        } catch (ReflectiveOperationException | IllegalStateException _) {
             return Optional.empty();
         }
     }

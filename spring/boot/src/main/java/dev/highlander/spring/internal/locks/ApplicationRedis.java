@@ -23,8 +23,7 @@ record ApplicationRedis(Binder binder) {
     /** Opens the locks with all of {@code common} but its URL. */
     Locks open(LockSettings common, BeanFactory beans) {
         LockSettings settings = settings(common);
-        Optional<String> bundle =
-                text("ssl.bundle").filter(any -> settings.url().startsWith("rediss"));
+        Optional<String> bundle = text("ssl.bundle").filter(_ -> settings.url().startsWith("rediss"));
         if (bundle.isEmpty()) {
             return RedisLocks.connect(settings);
         }
@@ -34,7 +33,7 @@ record ApplicationRedis(Binder binder) {
                 return RedisLocks.connect(
                         settings, bundles.getBundle(bundle.get()).createSslContext());
             }
-        } catch (NoSuchSslBundleException e) {
+        } catch (NoSuchSslBundleException _) {
             // It is reported below.
         }
         throw new IllegalArgumentException("The application has no SSL bundle \"" + bundle.get() + "\".");
@@ -91,7 +90,7 @@ record ApplicationRedis(Binder binder) {
             if (url.getRawAuthority() != null && String.valueOf(url.getScheme()).matches("rediss?")) {
                 return url;
             }
-        } catch (URISyntaxException quotesThePassword) {
+        } catch (URISyntaxException _) {
             // It is reported below.
         }
         throw new IllegalArgumentException(PREFIX + "url is not a URL such as redis://user:password@host:6379.");

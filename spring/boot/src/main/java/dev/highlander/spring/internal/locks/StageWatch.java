@@ -78,7 +78,7 @@ public final class StageWatch implements SmartInitializingSingleton, AutoCloseab
                 boolean hasWarned = stages.contestedKey().isPresent();
                 MessageCodec.send(messages, stages.heard(text));
                 stages.contestedKey()
-                        .filter(any -> !hasWarned)
+                        .filter(_ -> !hasWarned)
                         .ifPresent(key -> LOG.log(
                                 Level.WARNING,
                                 "Another instance of this application claims the key {0} in {1}, but has another"
@@ -96,7 +96,7 @@ public final class StageWatch implements SmartInitializingSingleton, AutoCloseab
                 }
             }
         }));
-        subscriptions.add(locks.listenToChecks(check -> {
+        subscriptions.add(locks.listenToChecks(_ -> {
             var keys = highlander.singletons().stream().map(Singleton::key).collect(Collectors.toSet());
             if (locks.condition().phase() == Condition.Phase.READY) {
                 synchronized (stages) {

@@ -54,7 +54,7 @@ public final class Receivers
 
     /** Takes control of a bean that is a singleton. Empty if it is neither a known container nor a flow with a source. */
     public Optional<Receiver> ofBean(String name) {
-        return byBeanName.computeIfAbsent(name, absent -> {
+        return byBeanName.computeIfAbsent(name, _ -> {
             Object bean = beans.getBean(name);
             String origin = "The bean \"" + name + "\"";
             if (FLOW_TYPES.stream().anyMatch(type -> Beans.isA(bean.getClass(), type))) {

@@ -31,7 +31,7 @@ final class BeanIdentity {
             }
             source.releaseTarget(target);
             return targetOf(target);
-        } catch (Exception e) {
+        } catch (Exception _) {
             return bean; // its scope is not active, whereas that of a singleton always is
         }
     }

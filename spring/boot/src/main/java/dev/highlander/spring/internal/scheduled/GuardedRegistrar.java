@@ -87,7 +87,7 @@ final class GuardedRegistrar extends ScheduledTaskRegistrar {
                     ? PrivateFields.read(runnable, TRACKED_TASK_DELEGATE, Runnable.class)
                     : Optional.empty();
             return inner.isPresent() ? unwrapped(inner.get()) : runnable;
-        } catch (NoSuchFieldException e) {
+        } catch (NoSuchFieldException _) {
             return runnable;
         }
     }

@@ -97,7 +97,7 @@ final class ScheduledCall implements Runnable {
         while (caller != null) {
             try {
                 wait();
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 if (caller != null) {
                     Interrupts.send(caller);
                 }

@@ -195,7 +195,7 @@ final class SchedulerSettings {
             if (scheduler.schedule(call, Instant.EPOCH) != null) { // a mock returns null, and runs nothing
                 call.await();
             }
-        } catch (RejectedExecutionException e) {
+        } catch (RejectedExecutionException _) {
             runHere(call); // Spring shuts a scheduler down before singletons stop, and this tick is already recorded
         }
     }

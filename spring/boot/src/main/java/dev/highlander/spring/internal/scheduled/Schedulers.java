@@ -63,14 +63,14 @@ final class Schedulers extends TaskSchedulerRouter {
                 destroy();
                 return SchedulerSettings.standard();
             }
-        } catch (NoSuchFieldException e) {
+        } catch (NoSuchFieldException _) {
             return settingsOf(chosen);
         }
         return settingsOf(found);
     }
 
     private SchedulerSettings settingsOf(TaskScheduler scheduler) {
-        return byScheduler.computeIfAbsent(scheduler, any -> SchedulerSettings.of(scheduler, hasChosenSize(scheduler)));
+        return byScheduler.computeIfAbsent(scheduler, _ -> SchedulerSettings.of(scheduler, hasChosenSize(scheduler)));
     }
 
     /** The application has chosen the size if it has made the scheduler itself, or has set the property for that of Boot. */

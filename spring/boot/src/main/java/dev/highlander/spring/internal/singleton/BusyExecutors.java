@@ -69,7 +69,7 @@ public final class BusyExecutors implements DisposableBean {
                     return;
                 }
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt(); // the interrupter wants all threads to end
         }
     }
@@ -89,7 +89,7 @@ public final class BusyExecutors implements DisposableBean {
         for (Singleton each : waiting) {
             try {
                 each.close();
-            } catch (StuckChildException outdated) {
+            } catch (StuckChildException _) {
                 // The run has ended late, and the state changes only with the release.
             }
         }

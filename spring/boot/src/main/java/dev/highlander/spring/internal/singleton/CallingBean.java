@@ -62,7 +62,7 @@ final class CallingBean {
                 : null;
         try {
             ReflectionUtils.doWithFields(type, field -> hold(field.getGenericType()));
-        } catch (IllegalStateException | TypeNotPresentException | LinkageError e) {
+        } catch (IllegalStateException | TypeNotPresentException | LinkageError _) {
             // A field has a type of a library that is absent. The bean's dependencies still count.
         }
     }
@@ -97,7 +97,7 @@ final class CallingBean {
         Class<?> source = source();
         return (isInTestOutput(source) && !isInTestOutput(ClassUtils.getUserClass(other.type())))
                 || MergedAnnotations.search(MergedAnnotations.SearchStrategy.TYPE_HIERARCHY)
-                        .withEnclosingClasses(any -> true)
+                        .withEnclosingClasses(_ -> true)
                         .from(source)
                         .isPresent(TEST_COMPONENT);
     }
@@ -240,7 +240,7 @@ final class CallingBean {
         Object wanted = withoutProxy(instanceOf(target.bean()));
         Object value = withoutProxy(valueOf(call.receiver()));
         if (value instanceof Advised) { // a lazy or scoped proxy, whose target may not exist yet
-            return Optional.of(true).filter(any -> !call.owner().startsWith("java.") && isOnlyBean(owner));
+            return Optional.of(true).filter(_ -> !call.owner().startsWith("java.") && isOnlyBean(owner));
         }
         return Optional.ofNullable(value).map(known -> isSame(known, wanted));
     }

@@ -36,7 +36,7 @@ final class Coroutines {
             String version = new ClassPathResource("META-INF/kotlinx_coroutines_core.version", type.getClassLoader())
                     .getContentAsString(StandardCharsets.UTF_8);
             return Version.parse(version.strip()).compareTo(Version.parse("1.10.2")) >= 0;
-        } catch (IOException | IllegalArgumentException unknown) {
+        } catch (IOException | IllegalArgumentException _) {
             return false;
         }
     }

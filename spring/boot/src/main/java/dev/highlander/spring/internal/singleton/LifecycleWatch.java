@@ -82,7 +82,7 @@ final class LifecycleWatch {
                         LOG.log(Level.DEBUG, origin + " could not be checked.", e);
                     }
                 }
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt(); // the interrupter wants all threads to end
             } finally {
                 health.beanChecked(singleton, false, null);

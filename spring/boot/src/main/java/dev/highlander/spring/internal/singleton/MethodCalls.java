@@ -72,7 +72,7 @@ final class MethodCalls {
             for (Class<?> each = type; each != null && each != Object.class; each = each.getSuperclass()) {
                 search.read(each);
             }
-        } catch (IOException | IllegalArgumentException e) { // the class may be too new for Spring's reader
+        } catch (IOException | IllegalArgumentException _) { // the class may be too new for Spring's reader
             search.bodies.clear();
         }
         return search;
@@ -85,7 +85,7 @@ final class MethodCalls {
 
     /** Returns the methods of this class that {@code from} reaches, on any object. */
     List<Method> reachedFrom(Method from) {
-        return methodsOf(reachedFrom(from, body -> true));
+        return methodsOf(reachedFrom(from, _ -> true));
     }
 
     private List<Method> methodsOf(Set<String> signatures) {
@@ -109,8 +109,7 @@ final class MethodCalls {
     /** Returns the calls of {@code from}, and of the methods and lambdas of this class that it reaches. */
     Stream<Call> behind(Method from) {
         return Stream.concat(
-                callsOf(signature(from)),
-                reachedFrom(from, body -> true).stream().flatMap(this::callsOf));
+                callsOf(signature(from)), reachedFrom(from, _ -> true).stream().flatMap(this::callsOf));
     }
 
     private Stream<Call> callsOf(String signature) {

@@ -140,9 +140,9 @@ public final class OtherApplicationCheck implements AutoCloseable {
     private static void await(CompletableFuture<?> done, long deadline) {
         try {
             done.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
-        } catch (ExecutionException | TimeoutException e) {
+        } catch (ExecutionException | TimeoutException _) {
             // If another application does hold the key, both report SHARED_KEY later.
         }
     }

@@ -66,7 +66,7 @@ final class RefreshedSchedule {
     private String resolve(String text) {
         try {
             return String.valueOf(placeholders.resolveStringValue(text));
-        } catch (RuntimeException e) {
+        } catch (RuntimeException _) {
             return text; // the definition reports it, if it matters
         }
     }

@@ -90,7 +90,7 @@ final class SingletonBeans {
             addSchedule(
                     name,
                     annotations.origin(),
-                    annotations.scheduled().stream().collect(Collectors.toMap(method -> method, method -> onBean)));
+                    annotations.scheduled().stream().collect(Collectors.toMap(method -> method, _ -> onBean)));
         } else if (onBean != null || ChildSpec.class.isAssignableFrom(annotations.type())) {
             requireOne(name, annotations.origin());
             warnOfRefresh(name, annotations.origin());
@@ -110,7 +110,7 @@ final class SingletonBeans {
                 found.add(children.ofMethod(name, origin, method, annotation));
             } else {
                 schedulesByKey
-                        .computeIfAbsent(keyOf(annotation, origin), key -> new LinkedHashMap<>())
+                        .computeIfAbsent(keyOf(annotation, origin), _ -> new LinkedHashMap<>())
                         .put(method, annotation);
             }
         });
@@ -121,7 +121,7 @@ final class SingletonBeans {
     private Object keyOf(ClusterSingleton annotation, String origin) {
         try {
             return new AttributeValues(beans).key(annotation.value(), origin);
-        } catch (IllegalArgumentException | SetupException e) {
+        } catch (IllegalArgumentException | SetupException _) {
             return annotation.value();
         }
     }

@@ -128,7 +128,7 @@ final class StopOrder {
             try {
                 server.stop(idle);
                 idle.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             } catch (ExecutionException | TimeoutException | RuntimeException e) {
                 LOG.log(

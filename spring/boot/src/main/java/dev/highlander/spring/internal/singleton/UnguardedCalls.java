@@ -167,7 +167,7 @@ final class UnguardedCalls {
 
     /** Explains why a bean has nothing to run, if the reason is an override of its {@code @Scheduled} method. */
     static void refuseLostSchedules(String origin, Class<?> type) {
-        MethodFilter all = method -> true;
+        MethodFilter all = _ -> true;
         MethodIntrospector.selectMethods(type, all).forEach(method -> refuseLostSchedule(origin, method));
     }
 

@@ -205,7 +205,7 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
         }
         prepareCutOff(isGated(), () -> {}, () -> {}); // the veto needs no step of its own
         ContainerProperties settings = container.getContainerProperties();
-        window = new CommitWindow(term.filter(any -> isGated() && settings.getTopicPartitions() != null));
+        window = new CommitWindow(term.filter(_ -> isGated() && settings.getTopicPartitions() != null));
         if (cutOff.isPossible()) {
             OffsetAndMetadataProvider own = settings.getOffsetAndMetadataProvider();
             settings.setOffsetAndMetadataProvider(
@@ -245,7 +245,7 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
         try {
             new KafkaCalls(outcomes.newSibling(), () -> ofThisStart.isOpen() && !isInHandlerThatKeepsRecord())
                     .watchDuring(run);
-        } catch (VetoedCommitException lastCommit) {
+        } catch (VetoedCommitException _) {
             // Spring has skipped its own close, and an open consumer would keep its partitions from the next holder.
             Objects.requireNonNull(consumers.get(Thread.currentThread())).close();
         } finally {
@@ -285,7 +285,8 @@ public final class KafkaContainer<K, V> extends ListenerContainer {
             if (isKeyLost(deadline) && deadline.timeLeft().isNegative()) {
                 skipped.reportKnown(); // now, because a halt may follow
             }
-            // Even after the deadline, because the cut-off may follow a moment later, and then gives time to correct a commit.
+            // Even after the deadline, because the cut-off may follow a moment later, and then gives time to correct a
+            // commit.
             if (isHandlerAtWork()) {
                 lastWork.set(System.nanoTime());
                 return haveConsumersEnded();

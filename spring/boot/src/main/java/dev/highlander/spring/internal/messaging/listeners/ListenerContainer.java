@@ -138,7 +138,7 @@ public abstract class ListenerContainer extends Receiver {
                 activeConsumers.incrementAndGet();
                 try {
                     return CompletableFuture.runAsync(() -> runListed(consumer), threads)
-                            .whenComplete((none, thrown) -> onConsumerEnded(thrown));
+                            .whenComplete((_, thrown) -> onConsumerEnded(thrown));
                 } catch (RuntimeException | Error rejected) {
                     if (activeConsumers.decrementAndGet() == 0) {
                         fail("it got no thread", rejected);

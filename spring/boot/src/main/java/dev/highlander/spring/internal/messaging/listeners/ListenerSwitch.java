@@ -134,7 +134,7 @@ final class ListenerSwitch {
     private static boolean isOver(CountDownLatch latch, long millis) {
         try {
             return latch.await(millis, TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt(); // the interrupter wants all threads to end
             return true;
         }

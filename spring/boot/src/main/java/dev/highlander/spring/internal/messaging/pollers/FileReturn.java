@@ -48,7 +48,7 @@ final class FileReturn {
                 return;
             }
         }
-        var _ = attempt.whenComplete((none, failure) -> {
+        var _ = attempt.whenComplete((_, failure) -> {
             if (failure != null) {
                 reportFailure(failure.getCause());
             }

@@ -85,7 +85,7 @@ final class PollCutOff {
         try {
             guard.run();
             return true;
-        } catch (DestinationResolutionException notYet) {
+        } catch (DestinationResolutionException _) {
             return false;
         }
     }

@@ -53,7 +53,7 @@ final class Redelivery {
             try {
                 return holder.getConnectionHandle() != null
                         && !holder.getConnection().getAutoCommit();
-            } catch (SQLException closed) {
+            } catch (SQLException _) {
                 return false;
             }
         }

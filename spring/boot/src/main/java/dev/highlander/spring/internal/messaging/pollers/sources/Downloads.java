@@ -35,7 +35,7 @@ record Downloads(AbstractInboundFileSynchronizer<?> synchronizer, Folder local) 
         if (PrivateFields.has(synchronizer, SYNCHRONIZER_LISTS)) {
             FileFilters filters = FileFilters.of(synchronizer, SYNCHRONIZER_FILTER);
             Map<String, List<Object>> lists = require(synchronizer, SYNCHRONIZER_LISTS);
-            lists.forEach((folder, files) -> all.add(new Fetch(files, IN_FILTER, file -> file, filters)));
+            lists.forEach((_, files) -> all.add(new Fetch(files, IN_FILTER, file -> file, filters)));
         }
         return all;
     }

@@ -137,7 +137,7 @@ final class ImapIdle {
         Object receiver = PrivateFields.require(adapter, IDLE_RECEIVER);
         SimpleAsyncTaskExecutor thread = new SimpleAsyncTaskExecutor(owner + "-close-");
         thread.setDaemon(true);
-        closing = closing.handleAsync((result, failure) -> PrivateFields.call(receiver, IMAP_CLOSE), thread);
+        closing = closing.handleAsync((_, _) -> PrivateFields.call(receiver, IMAP_CLOSE), thread);
     }
 
     /** Unlike a fetch, this needs no answer from the server. */
