@@ -61,7 +61,7 @@ final class Folder implements KeyDirectory {
             Files.write(draft, lines, StandardOpenOption.CREATE_NEW);
             Files.createLink(file(key, token), draft); // so that nobody reads half a file
             return true;
-        } catch (FileAlreadyExistsException e) {
+        } catch (FileAlreadyExistsException _) {
             return false;
         } finally {
             Files.deleteIfExists(draft);
@@ -72,7 +72,7 @@ final class Folder implements KeyDirectory {
     void add(Key key) throws IOException {
         try {
             Files.createDirectory(directory(key));
-        } catch (FileAlreadyExistsException e) {
+        } catch (FileAlreadyExistsException _) {
             // Another claim was first.
         }
     }
