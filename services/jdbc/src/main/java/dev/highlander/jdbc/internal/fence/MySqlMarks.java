@@ -28,7 +28,13 @@ final class MySqlMarks extends SessionMarks {
     /** MySQL Router greets its clients with this number. It passes a {@code KILL} on, and does not share a session with a named lock. */
     private static final long NUMBER_OF_ROUTER = 0;
 
+    /** The statements that set and remove {@code marks}. */
+    private record Marking(Marks marks, String set, String remove) {}
+
     private volatile int database;
+
+    /** Kept because each write sends both statements, and building them anew would be a large part of its cost in this process. */
+    private volatile @Nullable Marking latest;
 
     /** With replicas in its URL, MariaDB's driver has a second session, which it uses while the connection is read-only. */
     private volatile boolean hasReplicaSession;
@@ -71,7 +77,7 @@ final class MySqlMarks extends SessionMarks {
         DatabaseMetaData server = driver.getMetaData();
         hasReplicaSession = String.valueOf(server.getURL()).matches("(?is)jdbc:\\w+:replication:.*");
         if (hasOwnNumber && allowsSeveralLocks(server)) {
-            evaluate(driver, List.of(lock(link), unlock(link)));
+            execute(driver, evaluating(List.of(lock(link), unlock(link))));
             isOwn = true;
             mayEndOwn = true;
         }
@@ -133,14 +139,23 @@ final class MySqlMarks extends SessionMarks {
             if (hasReplicaSession) {
                 number = greetingOf(driver); // the probe may have reached the replica
             }
-            evaluate(driver, inOrder(to).stream().map(this::lock).toList());
+            execute(driver, markingOf(to).set);
         }
     }
 
-    private List<Long> inOrder(Marks marks) {
-        return marks.ofWork().isEmpty()
-                ? List.of(link)
-                : List.of(link, marks.ofNode(), marks.ofWork().getAsLong());
+    private Marking markingOf(Marks marks) {
+        Marking known = latest;
+        if (known == null || !known.marks.equals(marks)) {
+            List<Long> inOrder = marks.ofWork().isEmpty()
+                    ? List.of(link)
+                    : List.of(link, marks.ofNode(), marks.ofWork().getAsLong());
+            known = new Marking(
+                    marks,
+                    evaluating(inOrder.stream().map(this::lock).toList()),
+                    evaluating(inOrder.reversed().stream().map(this::unlock).toList()));
+            latest = known;
+        }
+        return known;
     }
 
     private void remove(Connection driver, Marks marks) throws SQLException {
@@ -150,8 +165,7 @@ final class MySqlMarks extends SessionMarks {
             if (isOnReplica) {
                 driver.setReadOnly(false);
             }
-            evaluate(
-                    driver, inOrder(marks).reversed().stream().map(this::unlock).toList());
+            execute(driver, markingOf(marks).remove);
             if (isOnReplica) {
                 driver.setReadOnly(true);
             }
@@ -162,8 +176,8 @@ final class MySqlMarks extends SessionMarks {
     }
 
     /** A {@code select} or a {@code do} would change {@code found_rows()}. The variable ends as null, like one that was never set. */
-    private static void evaluate(Connection driver, List<String> calls) throws SQLException {
-        execute(driver, "set @highlander = " + String.join(" + ", calls) + ", @highlander = null");
+    private static String evaluating(List<String> calls) {
+        return "set @highlander = " + String.join(" + ", calls) + ", @highlander = null";
     }
 
     private String lock(long mark) {
