@@ -249,27 +249,6 @@ class ListedJobsTest {
     }
 
     @Test
-    void a_row_that_returns_has_missed_no_tick_and_runs_only_one_that_is_not_too_late() {
-        Schedule hourly = Schedule.cron("@hourly");
-        table.putAll(Map.of("soon", hourly, "late", hourly, "edited", hourly));
-        pause = ofMinutes(1);
-        OpenSingleton node = open("a");
-        pass(5);
-        table.clear();
-        pass(2 * 3600);
-
-        table.put("soon", hourly);
-        pass(1800);
-        table.putAll(Map.of("late", hourly, "edited", Schedule.cron("@daily")));
-        pass(120);
-
-        assertThat(outcomes("soon")).containsExactly(Outcome.SUCCEEDED, Outcome.SKIPPED);
-        assertThat(outcomes("late")).containsExactly(Outcome.SKIPPED);
-        assertThat(outcomes("edited")).containsExactly(Outcome.SKIPPED);
-        assertThat(summaryOn(node).failingRows()).isZero();
-    }
-
-    @Test
     void a_tick_that_is_skipped_in_the_queue_does_not_blame_a_group() throws Exception {
         rows(2, EACH_MINUTE);
         moreRows = jobs -> jobs.limit(1);

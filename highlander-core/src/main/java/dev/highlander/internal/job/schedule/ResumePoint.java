@@ -41,14 +41,8 @@ public class ResumePoint {
      * @param stored whether the record comes from a store, and not from other nodes
      * @param former the time up to which ticks have begun, if the previous term has stored only that and the job has no stored record
      * @param restored whether the store has loaded the record from a dump, so that later writes may be lost
-     * @param wasUnlisted whether the job has left its list since the record was written
      */
-    public record Found(
-            boolean stored, Optional<JobRecord> record, OptionalLong former, boolean restored, boolean wasUnlisted) {
-        public Found(boolean stored, Optional<JobRecord> record, OptionalLong former, boolean restored) {
-            this(stored, record, former, restored, false);
-        }
-    }
+    public record Found(boolean stored, Optional<JobRecord> record, OptionalLong former, boolean restored) {}
 
     ResumePoint(JobTerm term) {
         this.term = term;
@@ -93,9 +87,6 @@ public class ResumePoint {
             actions.add(new JobAction.Warn("is not retried, because another node may already have retried it."));
             record = record.withRetryAt(NEVER);
         }
-        if (found.wasUnlisted() && complete) {
-            record = withoutUnlistedTicks(record, now, actions);
-        }
         long former = found.former().orElse(NEVER) < now + HOUR ? found.former().getAsLong() : NEVER;
         boolean isForgotten =
                 !found.stored() && found.record().isEmpty() && term.previous().isPresent();
@@ -136,24 +127,6 @@ public class ResumePoint {
             record = term.pass(record, earlier, outcome, "the job runs no late ticks", actions);
         }
         return instanceDelay.postpone(record, now, actions).by(term.token(), Ending.OPEN, term.schedule());
-    }
-
-    /**
-     * Skips the ticks of the time in which the job was not in its list, because nobody has missed them. The latest one stays due unless it
-     * is too late, since the reader may have found no rows by mistake.
-     */
-    private JobRecord withoutUnlistedTicks(JobRecord record, long now, List<JobAction> actions) {
-        String why = "its row was not in the list";
-        if (record.due() > now || schedule.kind() == Kind.DELAY || schedule.isAnewEachTerm()) {
-            return record;
-        }
-        if (!record.schedule().equals(term.schedule())) {
-            return term.account(record, Ticks.Span.of(record.due()), Outcome.SKIPPED, why, actions)
-                    .withDue(NEVER);
-        }
-        long latest = ticks.from(record.due(), now).last();
-        boolean runs = term.spec().runsLateTicks() && (schedule.kind() == Kind.RATE || now - latest <= term.latest());
-        return term.pass(record, runs ? latest - 1 : latest, Outcome.SKIPPED, why, actions);
     }
 
     boolean isOfFormerName(JobRecord record) {
