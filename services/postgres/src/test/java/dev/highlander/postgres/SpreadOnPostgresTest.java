@@ -13,10 +13,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,8 +31,9 @@ final class SpreadOnPostgresTest {
     private final List<Highlander> up = new ArrayList<>();
     private final BlockingQueue<String> texts = new LinkedBlockingQueue<>();
     private final BlockingQueue<Transition> changes = new LinkedBlockingQueue<>();
-    private final Map<String, Integer> starts = new ConcurrentHashMap<>();
+    private final AtomicInteger starts = new AtomicInteger();
     private final Map<String, Integer> said = new HashMap<>();
+    private final Map<String, String> wanted = new HashMap<>();
 
     @AfterEach
     void closeAll() {
@@ -53,9 +55,8 @@ final class SpreadOnPostgresTest {
 
     private void start(Highlander node) {
         for (int i = 0; i < KEYS; i++) {
-            String id = "job-" + i;
-            Singleton _ = node.start(ChildSpec.service(id, () -> {
-                starts.merge(id, 1, Integer::sum); // not in a listener, which may hear of it after the count is reset
+            Singleton _ = node.start(ChildSpec.service("job-" + i, () -> {
+                starts.incrementAndGet(); // not in a listener, which may hear of it after the count is reset
                 return () -> {};
             }));
         }
@@ -73,19 +74,24 @@ final class SpreadOnPostgresTest {
         }
     }
 
-    /** Waits until what the nodes have said last of their singletons is true. */
+    /** Waits until what the nodes have said last of their singletons is true, and all have listed the same keys. */
     private void awaitAgreement() throws InterruptedException {
         while (!texts.isEmpty()
-                || said.size() < up.size()
+                || wanted.size() < up.size()
+                || Set.copyOf(wanted.values()).size() > 1
                 || said.values().stream().mapToInt(Integer::intValue).sum() != KEYS) {
             String text = texts.poll(Nodes.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             assertThat(text).as("a text after %s", said).isNotNull();
             for (String message : text.split(";", -1)) {
                 String[] words = message.split(" ", -1);
-                if (words[0].equals("has")) {
-                    said.put(words[1], Integer.parseInt(words[3]));
-                } else if (words[0].equals("gone")) {
-                    said.remove(words[1]);
+                switch (words[0]) {
+                    case "has" -> said.put(words[1], Integer.parseInt(words[3]));
+                    case "takes" -> wanted.put(words[1], words[3]);
+                    case "gone" -> {
+                        said.remove(words[1]);
+                        wanted.remove(words[1]);
+                    }
+                    default -> {}
                 }
             }
         }
@@ -96,7 +102,7 @@ final class SpreadOnPostgresTest {
     }
 
     @Test
-    void a_hundred_keys_spread_over_five_nodes_and_move_at_most_twice_in_a_rolling_restart() throws Exception {
+    void a_hundred_keys_spread_over_five_nodes_and_most_move_once_in_a_rolling_restart() throws Exception {
         for (String name : List.of("a", "b", "c", "d", "e")) {
             open(name);
             start(up.get(up.size() - 1));
@@ -112,7 +118,7 @@ final class SpreadOnPostgresTest {
         assertSpread();
 
         Receipt _ = up.get(1).request(Request.undrain("a").force());
-        starts.clear();
+        starts.set(0);
         for (Highlander node : up) {
             awaitAgreement();
             stop(node);
@@ -120,6 +126,7 @@ final class SpreadOnPostgresTest {
             start(node);
         }
         assertSpread();
-        assertThat(starts.values()).allMatch(moves -> moves <= 2);
+        // A single key can move more often, because nodes hear of each other late. With random successors, there would be 144 moves.
+        assertThat(starts).hasValueBetween(KEYS, 125);
     }
 }
