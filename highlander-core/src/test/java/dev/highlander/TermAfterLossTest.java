@@ -43,7 +43,7 @@ class TermAfterLossTest {
     }
 
     @Test
-    void it_is_not_held_in_the_stop_that_a_loss_forces() throws Exception {
+    void a_term_is_not_held_in_the_stop_that_a_loss_forces() throws Exception {
         Highlander highlander = Highlander.with(locks);
         try (Singleton singleton = highlander.start(child(highlander))) {
             Claimant claimant = locks.nextClaim();
@@ -80,7 +80,7 @@ class TermAfterLossTest {
     /** A silent lock service reports no loss. Work that waits for it ends only when its term does, which must be before the halt. */
     @ParameterizedTest
     @CsvSource({"loop, false", "loop, true", "component, false", "component, true", "tree, false", "tree, true"})
-    void it_ends_when_its_lease_runs_out_during_an_orderly_stop(String kind, boolean closes) throws Exception {
+    void a_term_ends_when_its_lease_runs_out_during_an_orderly_stop(String kind, boolean closes) throws Exception {
         ScriptedLocks silent = new ScriptedLocks(Time.system(), Duration.ofHours(1));
         Highlander highlander = Highlander.with(silent).whenStuck(WhenStuck.REPORT);
         Singleton singleton = highlander.start(slowToStop(kind, highlander).shutdown(Shutdown.forEver()));

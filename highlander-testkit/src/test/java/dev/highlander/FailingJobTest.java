@@ -83,7 +83,7 @@ class FailingJobTest {
     }
 
     @Test
-    void it_moves_after_three_failures_until_it_finds_a_healthy_node() {
+    void a_failing_job_moves_after_three_failures_until_it_finds_a_healthy_node() {
         broken.addAll(List.of("a", "b"));
         start("a", "b", "c");
         time.advance(ofMinutes(10));
@@ -94,7 +94,7 @@ class FailingJobTest {
 
     @Test
     @ResourceLock("the log of singletons")
-    void its_stop_names_the_failures_as_the_cause() {
+    void the_stop_of_a_failing_job_names_the_failures_as_the_cause() {
         broken.add("a");
         start("a", "b");
 
@@ -103,7 +103,7 @@ class FailingJobTest {
     }
 
     @Test
-    void it_stays_without_a_living_standby_and_finds_a_later_one() {
+    void a_failing_job_stays_without_a_living_standby_and_finds_a_later_one() {
         schedule = Schedule.fixedRate(ofSeconds(1));
         start("a", "dead");
         locks.kill("dead");
@@ -128,7 +128,7 @@ class FailingJobTest {
     }
 
     @Test
-    void it_comes_to_rest_if_it_fails_everywhere() {
+    void a_failing_job_comes_to_rest_if_it_fails_everywhere() {
         broken.addAll(List.of("a", "b"));
         start("a", "b");
         time.advance(ofHours(10));
@@ -140,7 +140,7 @@ class FailingJobTest {
     }
 
     @Test
-    void it_goes_on_here_while_another_job_of_its_key_runs() {
+    void a_failing_job_goes_on_here_while_another_job_of_its_key_runs() {
         time = ManualTime.withThreads();
         locks = new SharedLocks(time);
         Semaphore end = new Semaphore(0);

@@ -71,7 +71,7 @@ class KeepRestartingTest {
     }
 
     @Test
-    void it_replaces_an_earlier_limit_but_not_an_earlier_backoff() {
+    void keep_restarting_replaces_an_earlier_limit_but_not_an_earlier_backoff() {
         run(healthyBeside(1)
                 .maxRestarts(0, ofMinutes(1))
                 .backoff(new Backoff(ofMillis(10), ofMillis(10)))

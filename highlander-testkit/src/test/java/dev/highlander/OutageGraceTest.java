@@ -70,7 +70,7 @@ class OutageGraceTest {
 
     @ParameterizedTest
     @CsvSource({"0, 180, 0, 3", "3, 180, 0, 3", "4, 180, 10, 13", "40, 180, 40, 43", "40, 20, 20, 23", "40, 0, 0, 3"})
-    void it_reserves_between_a_lease_and_outlast_and_halts_three_seconds_later(
+    void an_outage_grace_reserves_between_a_lease_and_outlast_and_halts_three_seconds_later(
             int grace, int outlast, int reserved, int halt) {
         node = node.outlast(ofSeconds(outlast));
         start(child.outageGrace(ofSeconds(grace)));
@@ -390,7 +390,7 @@ class OutageGraceTest {
     }
 
     @Test
-    void it_is_refused_on_a_job_and_out_of_range() {
+    void an_outage_grace_is_refused_on_a_job_and_out_of_range() {
         ChildSpec job = node.jobs("job", JobSpec.of("job", Schedule.oncePerTerm(), run -> {}))
                 .outageGrace(ofSeconds(40));
 

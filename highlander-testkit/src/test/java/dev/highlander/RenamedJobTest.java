@@ -102,7 +102,7 @@ class RenamedJobTest {
     }
 
     @Test
-    void it_inherits_no_retry_but_keeps_its_own() {
+    void a_renamed_job_inherits_no_retry_but_keeps_its_own() {
         deploy(failing("run"));
         deploy(failing("send"));
         time.advance(ofDays(1));

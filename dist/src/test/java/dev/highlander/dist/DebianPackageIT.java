@@ -25,7 +25,7 @@ class DebianPackageIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     @Test
-    void its_program_runs_and_all_is_where_debian_wants_it() throws Exception {
+    void the_packaged_program_runs_and_all_is_where_debian_wants_it() throws Exception {
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/dpkg-deb")), "There is no dpkg-deb here to unpack it with");
         try (Packaged packaged = Packaged.plain()) {
             Path root = unpack(packaged);
@@ -62,7 +62,7 @@ class DebianPackageIT {
 
     /** Runs the line of the unit, with all its paths inside the unpacked package. */
     @Test
-    void its_agent_starts_reloads_and_stops_as_the_unit_asks() throws Exception {
+    void the_packaged_agent_starts_reloads_and_stops_as_the_unit_asks() throws Exception {
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/dpkg-deb")), "There is no dpkg-deb here to unpack it with");
         try (Packaged packaged = Packaged.plain()) {
             Path root = unpack(packaged);
@@ -124,7 +124,7 @@ class DebianPackageIT {
     }
 
     @Test
-    void it_can_be_installed_and_removed() throws Exception {
+    void the_package_can_be_installed_and_removed() throws Exception {
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/dpkg")), "There is no dpkg here to install it with");
         assumeTrue(System.getProperty("user.name").equals("root"), "only root can install");
         try (Packaged packaged = Packaged.plain()) {

@@ -72,7 +72,7 @@ class CommandTest {
 
     @Test
     @Tag("thorough")
-    void it_may_clean_up_at_its_stop() throws Exception {
+    void a_command_may_clean_up_at_its_stop() throws Exception {
         Path ready = fifo("ready");
         start("trap 'echo bye > last; exit 0' TERM; echo ready > ready; while :; do sleep 1; done");
         read(ready);
@@ -95,7 +95,7 @@ class CommandTest {
 
     @Test
     @Tag("thorough")
-    void its_descendants_are_stopped_too() throws Exception {
+    void the_descendants_of_a_command_are_stopped_too() throws Exception {
         Path ready = fifo("ready");
         start("sh -c 'sleep 60 & echo $! > ready; wait'; wait");
         ProcessHandle descendant = process(read(ready));
@@ -106,7 +106,7 @@ class CommandTest {
 
     @Test
     @Tag("thorough")
-    void it_has_not_ended_before_its_descendants_have() throws Exception {
+    void a_command_has_not_ended_before_its_descendants_have() throws Exception {
         Path ready = fifo("ready");
         start("sh -c 'trap \"\" TERM; echo $PPID $$ > ready; exec sleep 60' & wait");
         String[] pids = read(ready).split(" ", 2);
@@ -142,7 +142,7 @@ class CommandTest {
     }
 
     @Test
-    void it_has_the_environment_and_directory_that_are_given() throws Exception {
+    void a_command_has_the_environment_and_directory_that_are_given() throws Exception {
         Command command = Command.of("sh", "-c", "pwd -P > out; echo \"$ONE,$TWO,${PATH:+path}\" >> out")
                 .directory(directory)
                 .environment("ONE", "0")
@@ -156,7 +156,7 @@ class CommandTest {
     }
 
     @Test
-    void it_does_not_have_what_is_withheld_from_it() throws Exception {
+    void a_command_does_not_have_what_is_withheld_from_it() throws Exception {
         Command command = Command.of("sh", "-c", "echo \"$ONE,$TWO,${HOME:+home},$PATH\" > out")
                 .directory(directory)
                 .environment("ONE", "1")

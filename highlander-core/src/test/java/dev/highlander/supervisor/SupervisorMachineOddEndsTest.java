@@ -125,7 +125,7 @@ class SupervisorMachineOddEndsTest {
     }
 
     @Test
-    void it_is_not_up_while_children_wait_for_their_first_start() {
+    void a_supervisor_is_not_up_while_children_wait_for_their_first_start() {
         SupervisorBench bench = new SupervisorBench(waits(ONE_FOR_ALL), child("a"), child("b"));
         bench.begin();
         bench.started("a");

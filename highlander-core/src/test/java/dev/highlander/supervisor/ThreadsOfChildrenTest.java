@@ -127,7 +127,7 @@ class ThreadsOfChildrenTest {
     }
 
     @Test
-    void it_is_not_that_of_the_thread_that_has_found_a_service_dead() throws Exception {
+    void the_context_class_loader_is_not_that_of_the_thread_that_has_found_a_service_dead() throws Exception {
         CompletableFuture<String> death = new CompletableFuture<>();
         try (Supervisor app =
                 deployed(death).maxRestarts(0, Duration.ofSeconds(1)).start()) {

@@ -168,7 +168,7 @@ class ThreadAgendaTest {
     }
 
     @Test
-    void its_thread_is_a_daemon_of_its_name() throws Exception {
+    void the_thread_of_an_agenda_is_a_daemon_of_its_name() throws Exception {
         Thread thread = thread();
         assertThat(thread.isDaemon()).isTrue();
         assertThat(thread.getName()).isEqualTo("agenda");

@@ -91,7 +91,7 @@ class FailedChildCleanupTest {
     }
 
     @Test
-    void it_is_stuck_if_it_ignores_its_kill() {
+    void a_failed_child_is_stuck_if_it_ignores_its_kill() {
         SupervisorRunner app = startThatFails();
         time.advance(Duration.ofSeconds(7));
         assertThat(app.stuck().toCompletableFuture())

@@ -137,7 +137,7 @@ class StatusWatchTest {
 
     /** Such as {@code highlander status --watch | head}. */
     @Test
-    void it_ends_when_nobody_reads_it() throws Exception {
+    void the_watch_ends_when_nobody_reads_it() throws Exception {
         StatusWatch watch = watch(Form.JSON, new OutputStream() {
             @Override
             public void write(int b) throws IOException {

@@ -28,7 +28,7 @@ class FollowedChildTest {
     }
 
     @Test
-    void it_has_ended_when_the_follower_is_done() {
+    void the_child_has_ended_when_the_follower_is_done() {
         child.stop(StopReason.SHUTDOWN, Long.MAX_VALUE);
         command.end.complete(Exit.stopped());
         assertThat(told).isCompletedWithValue(Optional.of(StopReason.SHUTDOWN));

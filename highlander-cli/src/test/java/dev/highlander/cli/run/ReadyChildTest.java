@@ -49,7 +49,7 @@ class ReadyChildTest {
     }
 
     @Test
-    void it_has_started_when_it_is_ready_not_before() throws Exception {
+    void the_child_has_started_when_it_is_ready_not_before() throws Exception {
         ReadyChild child = child(LONG, LONG);
         assertThat(isDone(child.started())).isFalse();
 

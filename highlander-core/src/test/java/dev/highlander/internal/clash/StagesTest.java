@@ -37,7 +37,7 @@ class StagesTest {
     }
 
     @Test
-    void it_takes_one_name_and_one_key_but_other_profiles_and_another_database() {
+    void stages_clash_only_with_one_name_and_one_key_but_other_profiles_and_another_database() {
         assertThat(meet(new Stages("shop", List.of("eu", "production"), "replica/shop"), ORDERS))
                 .isEmpty();
         assertThat(meet(new Stages("shop", List.of("worker"), "db/shop"), ORDERS))

@@ -221,7 +221,7 @@ class CertificatesTest {
     }
 
     @Test
-    void it_is_dialled_at_once_when_its_connection_ends() {
+    void a_holder_is_dialled_at_once_when_its_connection_ends() {
         reset(answered(A));
 
         assertThat(the(Action.Dial.class).to()).isEqualTo(A.at());
@@ -446,7 +446,7 @@ class CertificatesTest {
     }
 
     @Test
-    void it_is_challenged_five_times_a_lease_and_without_an_answer_for_a_lease_hung_up_and_dialled_again() {
+    void a_holder_is_challenged_five_times_a_lease_and_dialled_again_after_a_lease_without_an_answer() {
         long connection = answered(A);
         now += LEASE / 5;
         on(new Event.Wake(), now);

@@ -41,7 +41,7 @@ class JvmWarmUpTest {
 
     @ParameterizedTest
     @EnumSource
-    void it_goes_through_its_last_term_and_closes(JvmWarmUp.Work work) {
+    void a_warm_up_goes_through_its_last_term_and_closes(JvmWarmUp.Work work) {
         JvmWarmUp rehearsal = new JvmWarmUp(Time.system(), work);
 
         assertThat(rehearsal.run().join()).isEqualTo(Exit.stopped());

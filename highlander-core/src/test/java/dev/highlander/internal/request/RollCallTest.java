@@ -47,7 +47,7 @@ class RollCallTest {
     }
 
     @Test
-    void it_ends_soon_after_all_connected_nodes_have_answered() {
+    void a_roll_call_ends_soon_after_all_connected_nodes_have_answered() {
         Answers answers =
                 call(List.of("a", "b"), List.of(), at -> List.of(here("a", Stand.STILL), here("b", Stand.APART)));
 
@@ -79,7 +79,7 @@ class RollCallTest {
     }
 
     @Test
-    void it_waits_while_a_node_stops_its_child_but_for_a_minute_at_most() {
+    void a_roll_call_waits_while_a_node_stops_its_child_but_for_a_minute_at_most() {
         Answers stopped =
                 call(List.of("a"), List.of(), at -> List.of(here("a", at < 20 * SECOND ? Stand.BUSY : Stand.STILL)));
         assertThat(stopped.nodes()).extracting(Here::stand).containsExactly(Stand.STILL);

@@ -33,7 +33,7 @@ class WindDownTest {
     }
 
     @Test
-    void it_waits_for_the_runs_of_the_request_then_for_later_ones_and_then_for_the_keys() {
+    void a_wind_down_waits_for_the_runs_of_the_request_then_for_later_ones_and_then_for_the_keys() {
         begin("backup");
         begin("orders");
         assertThat(step(LEAVE).awaited()).containsExactly("backup", "orders");

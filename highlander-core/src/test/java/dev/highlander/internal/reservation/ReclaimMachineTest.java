@@ -34,7 +34,7 @@ class ReclaimMachineTest {
     }
 
     @Test
-    void it_binds_after_the_read_waits_one_lease_and_frees_exactly_that_text() {
+    void a_reclaim_binds_after_the_read_waits_one_lease_and_frees_exactly_that_text() {
         assertThat(at(1, () -> machine.found(DEAD.text()))).containsExactly(new Probe(PORT));
         assertThat(at(2, () -> machine.probed(true))).containsExactly(new ListSessions());
         assertThat(list(2)).isEmpty();

@@ -9,7 +9,7 @@ class ProgressWatchTest {
     private final ProgressWatch silence = ProgressWatch.of(8);
 
     @Test
-    void it_ends_after_what_is_allowed_and_not_before() {
+    void a_silence_is_too_long_after_what_is_allowed_and_not_before() {
         silence.begin(100);
         for (long now : new long[] {102, 104, 106, 107}) {
             assertThat(silence.isTooLong(now)).as("at " + now).isFalse();
@@ -18,7 +18,7 @@ class ProgressWatchTest {
     }
 
     @Test
-    void it_is_looked_at_every_quarter_and_at_its_end() {
+    void a_silence_is_looked_at_every_quarter_and_at_its_end() {
         silence.begin(100);
         assertThat(silence.lookAt()).isEqualTo(102);
         assertThat(silence.isTooLong(103)).isFalse();
@@ -28,7 +28,7 @@ class ProgressWatchTest {
     }
 
     @Test
-    void it_is_counted_from_the_latest_report() {
+    void a_silence_is_counted_from_the_latest_report() {
         silence.begin(100);
         assertThat(silence.isTooLong(104)).isFalse();
         silence.progressed(104);

@@ -83,7 +83,7 @@ class ServiceChildTest {
     }
 
     @Test
-    void it_ends_when_its_stop_has_returned() throws Exception {
+    void a_service_ends_when_its_stop_has_returned() throws Exception {
         CountDownLatch mayReturn = new CountDownLatch(1);
         Child child = start(new Scripted(mayReturn::await));
         child.stop(StopReason.YIELDED, Long.MAX_VALUE);
@@ -198,7 +198,7 @@ class ServiceChildTest {
     }
 
     @Test
-    void it_lives_until_it_is_stopped() throws Exception {
+    void a_service_lives_until_it_is_stopped() throws Exception {
         Child child = ChildSpec.service("service", () -> () -> log.add("closed"))
                 .start()
                 .start();
@@ -209,7 +209,7 @@ class ServiceChildTest {
     }
 
     @Test
-    void it_is_made_from_an_argument() throws Exception {
+    void a_service_is_made_from_an_argument() throws Exception {
         Child child = ChildSpec.service("service", 8080, port -> () -> log.add("closed " + port))
                 .start()
                 .start();

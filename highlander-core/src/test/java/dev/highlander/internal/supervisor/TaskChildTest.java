@@ -55,7 +55,7 @@ class TaskChildTest {
     }
 
     @Test
-    void it_has_not_ended_while_it_swallows_its_stop_and_the_kill_interrupts_it_again() throws Exception {
+    void a_task_has_not_ended_while_it_swallows_its_stop_and_the_kill_interrupts_it_again() throws Exception {
         AtomicInteger interrupts = new AtomicInteger();
         CountDownLatch swallowed = new CountDownLatch(1);
         Child child = start(() -> {
@@ -85,7 +85,7 @@ class TaskChildTest {
     }
 
     @Test
-    void it_owns_its_thread_and_no_other() throws Exception {
+    void a_task_owns_its_thread_and_no_other() throws Exception {
         CompletableFuture<Thread> thread = new CompletableFuture<>();
         Child child = start(() -> {
             thread.complete(Thread.currentThread());
@@ -99,7 +99,7 @@ class TaskChildTest {
     }
 
     @Test
-    void it_runs_on_a_daemon_thread_of_its_name() throws Exception {
+    void a_task_runs_on_a_daemon_thread_of_its_name() throws Exception {
         CompletableFuture<Thread> thread = new CompletableFuture<>();
         end(start(() -> thread.complete(Thread.currentThread())));
         assertThat(thread.get().getName()).isEqualTo("task");
@@ -107,7 +107,7 @@ class TaskChildTest {
     }
 
     @Test
-    void it_runs_on_the_thread_that_is_given() throws Exception {
+    void a_task_runs_on_the_thread_that_is_given() throws Exception {
         CompletableFuture<Thread> thread = new CompletableFuture<>();
         ThreadFactory mine = work -> new Thread(work, "mine");
         end(ChildSpec.task("task", mine, () -> thread.complete(Thread.currentThread()))

@@ -39,7 +39,7 @@ class ReleasedLockServiceIT {
     }
 
     @Test
-    void its_nodes_run_and_its_visitors_get_answers() throws Exception {
+    void the_nodes_of_a_released_lock_service_run_and_its_visitors_get_answers() throws Exception {
         buildTheSample();
         Files.createDirectory(scratch.resolve("locks"));
         Path started = scratch.resolve("started");

@@ -70,7 +70,8 @@ class DemoIT {
     }
 
     @Test
-    void it_needs_no_setsid_and_leaves_nothing_behind_when_interrupted() throws IOException, InterruptedException {
+    void the_demo_needs_no_setsid_and_leaves_nothing_behind_when_interrupted()
+            throws IOException, InterruptedException {
         ProcessBuilder builder = java("-Djava.io.tmpdir=" + directory, FrozenStory.class);
         builder.environment().put("PATH", programsWithoutSetsid().toString());
         Process demo = builder.start();

@@ -389,7 +389,7 @@ class PageIT {
     }
 
     @Test
-    void it_fits_a_phone_and_passes_the_accessibility_check_in_light_and_dark() throws Exception {
+    void the_page_fits_a_phone_and_passes_the_accessibility_check_in_light_and_dark() throws Exception {
         open();
         browser.click(button("Actions: invoices"));
         check("overview");
@@ -499,7 +499,7 @@ class PageIT {
 
     @Test
     @Order(LAST - 2)
-    void it_says_when_its_server_is_gone_and_recovers() throws Exception {
+    void the_page_says_when_its_server_is_gone_and_recovers() throws Exception {
         open();
 
         stage.killPage();

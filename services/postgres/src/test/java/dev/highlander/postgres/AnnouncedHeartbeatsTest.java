@@ -78,7 +78,7 @@ final class AnnouncedHeartbeatsTest {
     }
 
     @Test
-    void it_settles_in_full_after_a_holder_with_quiet_heartbeats() throws Exception {
+    void a_standby_settles_in_full_after_a_holder_with_quiet_heartbeats() throws Exception {
         assertThat(gapAfterCut(PostgresLocks.Builder::quietHeartbeats)).isGreaterThan(Duration.ofNanos(LEASE.settle()));
     }
 

@@ -136,7 +136,7 @@ final class DataSourcesTest {
     }
 
     @Test
-    void its_settings_are_held_against_the_lease_like_those_of_a_url() throws Exception {
+    void the_settings_of_a_data_source_are_held_against_the_lease_like_those_of_a_url() throws Exception {
         PGSimpleDataSource source = simple();
         source.setReadOnly(true);
 

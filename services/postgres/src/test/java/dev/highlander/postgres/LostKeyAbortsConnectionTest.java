@@ -107,7 +107,7 @@ final class LostKeyAbortsConnectionTest {
 
     @ParameterizedTest
     @EnumSource(names = {"HIKARI", "TOMCAT", "DBCP", "C3P0", "AGROAL", "THE_DRIVERS_OWN"})
-    void its_connection_is_aborted_and_the_child_ends(Pool kind) throws Exception {
+    void a_lost_key_aborts_the_connection_and_the_child_ends(Pool kind) throws Exception {
         DataSource pool = kind.open(logIn(nodes.server), Map.of());
         String node = "frozen-" + kind;
         Singleton singleton = start(node, TermDataSource.of(pool));
@@ -129,7 +129,7 @@ final class LostKeyAbortsConnectionTest {
 
     /** An orderly stop leaves the child time to finish its step; but not beyond its key. */
     @Test
-    void its_connection_is_aborted_in_an_orderly_stop_too_once_the_key_is_lost() throws Exception {
+    void a_lost_key_aborts_the_connection_in_an_orderly_stop_too() throws Exception {
         Singleton singleton =
                 start("steps-down", TermDataSource.of(Pool.THE_DRIVERS_OWN.open(logIn(nodes.server), Map.of())));
         awaitWait("steps-down");

@@ -134,7 +134,7 @@ public final class RotatedLoginTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void it_also_stays_while_it_holds_a_key_that_cannot_be_taken_back(boolean isNumber) throws Exception {
+    void the_session_stays_while_it_holds_a_key_that_cannot_be_taken_back(boolean isNumber) throws Exception {
         start(builder -> isNumber ? builder : builder.stopOnOutage(), isNumber ? Key.number(7) : Key.of("loop"));
         log.addHandler(warnings);
 

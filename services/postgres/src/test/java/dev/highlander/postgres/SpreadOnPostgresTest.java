@@ -126,7 +126,8 @@ final class SpreadOnPostgresTest {
             start(node);
         }
         assertSpread();
-        // A single key can move more often, because nodes hear of each other late. With random successors, there would be 144 moves.
+        // A single key can move more often, because nodes hear of each other late. With random successors, there would
+        // be 144 moves.
         assertThat(starts).hasValueBetween(KEYS, 125);
     }
 }

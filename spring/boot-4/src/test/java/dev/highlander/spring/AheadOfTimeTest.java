@@ -33,7 +33,7 @@ class AheadOfTimeTest {
     }
 
     @Test
-    void it_publishes_no_metrics() {
+    void an_instance_that_is_switched_off_publishes_no_metrics() {
         SimpleMeterRegistry registry = new SimpleMeterRegistry();
         deployedWith("highlander.enabled=false")
                 .withBean(SimpleMeterRegistry.class, () -> registry)
@@ -44,7 +44,7 @@ class AheadOfTimeTest {
     }
 
     @Test
-    void it_runs_nothing_on_the_locks_of_the_application() {
+    void an_instance_that_is_switched_off_runs_nothing_on_the_locks_of_the_application() {
         deployedWith("highlander.enabled=false")
                 .withBean(FakeLocks.class, () -> locks)
                 .withBean(HighlanderCustomizer.class, () -> highlander -> highlander.candidate(true))
@@ -56,7 +56,7 @@ class AheadOfTimeTest {
     }
 
     @Test
-    void it_starts_no_bean_on_the_highlander_of_the_application() {
+    void an_instance_that_is_switched_off_starts_no_bean_on_the_highlander_of_the_application() {
         deployedWith("highlander.enabled=false")
                 .withBean("own", Highlander.class, () -> Highlander.with(locks))
                 .withBean(Relay.class)

@@ -18,7 +18,7 @@ class StoppedRunTest {
     private final OneJob job = new OneJob(EACH_MINUTE.retries(2, Duration.ofSeconds(1))).until(61);
 
     @Test
-    void its_tick_is_not_retried_but_the_next_one_is() {
+    void the_tick_of_a_stopped_run_is_not_retried_but_the_next_one_is() {
         job.stopRun().end(Outcome.LOST).until(121).end(Outcome.LOST).until(125);
 
         assertThat(job.stopped).containsExactly("60");
@@ -80,7 +80,7 @@ class StoppedRunTest {
     }
 
     @Test
-    void it_ends_the_wait_of_a_pause() {
+    void a_stopped_run_ends_the_wait_of_a_pause() {
         assertThat(job.pause().stopRun().stopped).containsExactly("60");
         assertThat(job.end(Outcome.LOST).machine.isDone()).isTrue();
     }

@@ -143,7 +143,7 @@ class DefaultFenceTest extends FenceFixture {
     }
 
     @Test
-    void it_spares_other_deployments_and_keys() throws Exception {
+    void the_fence_spares_other_deployments_and_keys() throws Exception {
         List<Connection> innocent = List.of(
                 new Holder("shop", "billing", "staging").begin(tied(url), "select 1"),
                 new Holder("shop", "billing", "").begin(tied(url), "select 1"),
@@ -168,7 +168,7 @@ class DefaultFenceTest extends FenceFixture {
     }
 
     @Test
-    void it_spares_a_request_on_the_connection_of_an_earlier_write() throws Exception {
+    void the_fence_spares_a_request_on_the_connection_of_an_earlier_write() throws Exception {
         HikariDataSource pool = pool(url);
         pool.setMaximumPoolSize(1);
         old.asLoop(() -> new JdbcTemplate(TermDataSource.of(pool)).update(BILL));
@@ -180,7 +180,7 @@ class DefaultFenceTest extends FenceFixture {
     }
 
     @Test
-    void it_spares_a_request_that_continues_an_open_transaction() throws Exception {
+    void the_fence_spares_a_request_that_continues_an_open_transaction() throws Exception {
         DataSource pool = pool(org.apache.tomcat.jdbc.pool.DataSource.class, url);
         ((org.apache.tomcat.jdbc.pool.DataSource) pool).setInitialSize(1);
         Connection left = old.begin(TermDataSource.of(pool), "set local work_mem = '7MB'", "select 1");
@@ -193,7 +193,7 @@ class DefaultFenceTest extends FenceFixture {
     }
 
     @Test
-    void it_spares_a_connection_that_a_handler_has_kept_for_other_work() throws Exception {
+    void the_fence_spares_a_connection_that_a_handler_has_kept_for_other_work() throws Exception {
         Connection kept = old.asHandler(() -> {
             Connection connection = tied(url).getConnection();
             connection.createStatement().execute(BILL);

@@ -83,7 +83,7 @@ class FenceTest extends FenceFixture {
 
     /** Nodes of different versions must find each other's transactions, so these numbers and the kind of lock never change. */
     @Test
-    void it_takes_and_finds_the_marks_in_their_promised_format() throws Exception {
+    void the_fence_takes_and_finds_the_marks_in_their_promised_format() throws Exception {
         Connection released = transaction(
                 pool(url), "select pg_advisory_xact_lock_shared(7), pg_advisory_xact_lock_shared(3386074310223448364)");
 
@@ -132,12 +132,12 @@ class FenceTest extends FenceFixture {
     }
 
     @Test
-    void it_holds_through_other_term_data_sources() throws Exception {
+    void the_fence_holds_through_other_term_data_sources() throws Exception {
         assertFences(TermDataSource.ofPool(new DelegatingDataSource(fenced(url))));
     }
 
     @Test
-    void it_holds_through_pgbouncer_in_transaction_mode(@TempDir Path folder) throws Exception {
+    void the_fence_holds_through_pgbouncer_in_transaction_mode(@TempDir Path folder) throws Exception {
         assumeTrue(PgBouncer.isInstalled(), PgBouncer.missing());
         PgBouncer pooler = PgBouncer.start(server, "transaction", folder, Map.of());
         opened.push(pooler);

@@ -21,14 +21,14 @@ class GuideTest {
     private static final Path SOURCES = Path.of("../../../samples/lock-service/src");
 
     @Test
-    void it_registers_the_provider_as_the_sample_does() throws IOException {
+    void the_guide_registers_the_provider_as_the_sample_does() throws IOException {
         Path registration = SOURCES.resolve("main/resources/META-INF/services/dev.highlander.spi.LockServiceProvider");
 
         assertThat(PAGE).content().contains("```text\n" + Files.readString(registration) + "```");
     }
 
     @Test
-    void its_time_of_a_takeover_is_that_of_the_guarantee() throws IOException {
+    void the_guide_states_the_guaranteed_time_of_a_takeover() throws IOException {
         Duration takeover = new FolderProvider()
                 .configure(LockSettings.of("folder:" + SOURCES.toAbsolutePath()), Context.PLAIN)
                 .guarantee(Lease.DEFAULT)

@@ -16,14 +16,14 @@ class GuideTest {
     private static final String MAIN = "../../../samples/spring-boot/src/main/";
 
     @Test
-    void its_settings_are_the_ones_that_are_used_here() throws IOException {
+    void the_settings_of_the_guide_are_the_ones_that_are_used_here() throws IOException {
         assertThat(blocks(GUIDES + "actuator.md", "(?s)```yaml\n(.*?)```"))
                 .hasSize(1)
                 .isEqualTo(blocks(MAIN + "resources/application.yaml", "(?s)# guide\n(.*?)# end"));
     }
 
     @Test
-    void its_table_is_the_one_that_is_made_here() throws IOException {
+    void the_table_of_the_guide_is_the_one_that_is_made_here() throws IOException {
         assertThat(blocks(GUIDES + "loops.md", "(?s)```sql\n(.*?)```"))
                 .contains(
                         Files.readString(Path.of(MAIN + "resources/schema.sql")).strip());

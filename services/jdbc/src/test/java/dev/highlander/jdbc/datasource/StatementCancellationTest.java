@@ -73,7 +73,7 @@ class StatementCancellationTest {
 
     @ParameterizedTest
     @EnumSource
-    void it_is_cancelled(End end) throws Exception {
+    void a_running_statement_is_cancelled(End end) throws Exception {
         FakeHold hold = start(term -> sleepIn(database(new PGSimpleDataSource()).getConnection()));
 
         switch (end) {
@@ -90,7 +90,7 @@ class StatementCancellationTest {
     }
 
     @Test
-    void it_is_cancelled_on_a_data_source_that_is_called_in_place() throws Exception {
+    void a_running_statement_is_cancelled_on_a_data_source_that_is_called_in_place() throws Exception {
         @SuppressWarnings("serial")
         DataSource subclass = database(new PGSimpleDataSource() {});
         start(term -> sleepIn(subclass.getConnection())).lose(Loss.DISCONNECTED);
@@ -99,7 +99,7 @@ class StatementCancellationTest {
     }
 
     @Test
-    void it_is_cancelled_when_the_child_ends_and_leaves_it_to_another_thread() throws Exception {
+    void a_running_statement_is_cancelled_when_the_child_ends_and_leaves_it_to_another_thread() throws Exception {
         CompletableFuture<Boolean> mayEnd = new CompletableFuture<>();
         start(term -> {
             Connection connection = database(new PGSimpleDataSource()).getConnection();

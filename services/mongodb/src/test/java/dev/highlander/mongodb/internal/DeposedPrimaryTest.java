@@ -59,7 +59,7 @@ class DeposedPrimaryTest {
     }
 
     @Test
-    void it_extends_no_trust() throws InterruptedException {
+    void a_deposed_primary_extends_no_trust() throws InterruptedException {
         try (Highlander first = Highlander.connect(only(old))) {
             Term term = await().atMost(TIMEOUT)
                     .until(idle(first)::term, Optional::isPresent)
@@ -80,7 +80,7 @@ class DeposedPrimaryTest {
     }
 
     @Test
-    void it_answers_no_read_and_confirms_no_write() {
+    void a_deposed_primary_answers_no_read_and_confirms_no_write() {
         try (Store stale = Fixture.service(only(old)).store(Duration.ofSeconds(8))) {
             Item before = stale.create("notes", "note", CONTENT).orElseThrow();
 

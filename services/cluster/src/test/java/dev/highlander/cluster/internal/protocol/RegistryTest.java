@@ -140,7 +140,7 @@ class RegistryTest {
     }
 
     @Test
-    void it_wakes_to_decide_a_conflict_even_if_it_opens_much_later() {
+    void the_registry_wakes_to_decide_a_conflict_even_if_it_opens_much_later() {
         registry = registry(100 * SECOND);
         report(0, A, running(KEY, 7));
         report(0, B, running(KEY, 8));

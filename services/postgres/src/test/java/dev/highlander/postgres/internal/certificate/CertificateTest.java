@@ -143,7 +143,7 @@ class CertificateTest {
     }
 
     @Test
-    void it_is_killed_and_the_next_one_starts_without_a_settle() throws Exception {
+    void the_successor_of_a_killed_holder_starts_without_a_settle() throws Exception {
         start("task");
         LinkedBlockingQueue<Transition> transitions = new LinkedBlockingQueue<>();
         try (PostgresLocks locks = builder(server.url(), namespace, "standby").connect();

@@ -332,7 +332,7 @@ class CertificateRulesTest {
     }
 
     @Test
-    void its_own_question_is_not_answered_nor_one_while_nothing_runs() {
+    void a_node_answers_neither_its_own_question_nor_one_while_nothing_runs() {
         node.hear(7, "ask");
         assertThat(tells()).isFalse();
         granted();

@@ -293,7 +293,7 @@ final class PoolersTest {
 
     /** They may be other clients' by then. */
     @Test
-    void its_sessions_are_left_alive_and_without_a_lock() throws Exception {
+    void the_sessions_of_a_refused_pooler_are_left_alive_and_without_a_lock() throws Exception {
         ParsedUrl url = parse(pooled("session", Map.of("server_reset_query", "")));
         String name = "left alone " + ThreadLocalRandom.current().nextInt(); // other tests have locks, too
         UrlConnector connector = new UrlConnector(url, new Properties(), name);

@@ -27,13 +27,13 @@ class SingletonReportTest {
     private Optional<Transition> last = Optional.empty();
 
     @Test
-    void it_runs_here_since_then() {
+    void a_running_singleton_says_since_when() {
         assertThat(SingletonReports.why(State.RUNNING, Optional.empty(), Optional.empty(), Optional.of(AT), facts()))
                 .isEqualTo("It runs here since 2026-11-20T12:00:00Z.");
     }
 
     @Test
-    void its_bean_has_stopped() {
+    void a_singleton_says_that_its_bean_has_stopped() {
         hasStoppedBean = true;
 
         assertThat(why(State.RUNNING)).contains("has stopped");
@@ -70,7 +70,7 @@ class SingletonReportTest {
     }
 
     @Test
-    void it_stands_aside_and_why() {
+    void a_singleton_says_why_it_stands_aside() {
         last = transition(State.RUNNING, State.STANDBY, Reason.CRASH_LOOP);
 
         assertThat(SingletonReports.why(
@@ -83,7 +83,7 @@ class SingletonReportTest {
     }
 
     @Test
-    void it_settles_with_a_countdown() {
+    void a_singleton_settles_with_a_countdown() {
         assertThat(SingletonReports.why(
                         State.SETTLING,
                         Optional.of(Duration.ofSeconds(8)),

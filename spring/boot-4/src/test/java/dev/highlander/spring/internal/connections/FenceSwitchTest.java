@@ -26,7 +26,7 @@ class FenceSwitchTest {
             .withPropertyValues("highlander.fence-transactions=true");
 
     @Test
-    void it_is_refused_without_the_proxies() {
+    void the_strict_fence_is_refused_without_the_proxies() {
         application
                 .withPropertyValues("highlander.abort-connections=false")
                 .run(context -> assertThat(context)

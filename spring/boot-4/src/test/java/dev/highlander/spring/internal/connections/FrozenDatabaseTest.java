@@ -49,7 +49,7 @@ class FrozenDatabaseTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     @Test
-    void it_ends_the_singleton_and_nothing_else() throws Exception {
+    void a_frozen_database_ends_the_singleton_and_nothing_else() throws Exception {
         try (PostgresServer server = PostgresServer.start(18);
                 ConfigurableApplicationContext application = new SpringApplicationBuilder(Application.class)
                         .web(WebApplicationType.NONE)

@@ -26,7 +26,7 @@ class BuiltTemplateTest {
     private final ApplicationContextRunner application = receiver.application("RestTemplateAutoConfiguration");
 
     @Test
-    void it_calls_a_singleton_by_name() {
+    void a_built_template_calls_a_singleton_by_name() {
         application.run(context -> Receiver.whileRelayRuns(
                 context, () -> build(context).postForLocation("http://relay.singleton/mails", "mail")));
 
@@ -34,7 +34,7 @@ class BuiltTemplateTest {
     }
 
     @Test
-    void it_has_the_interceptor_once_if_it_is_a_bean_too() {
+    void a_built_template_has_the_interceptor_once_if_it_is_a_bean_too() {
         application
                 .withUserConfiguration(Template.class)
                 .run(context -> assertThat(context.getBean(RestTemplate.class).getInterceptors())
@@ -42,13 +42,13 @@ class BuiltTemplateTest {
     }
 
     @Test
-    void it_has_the_interceptor_if_a_post_processor_adds_the_address() {
+    void a_built_template_has_the_interceptor_if_a_post_processor_adds_the_address() {
         receiver.applicationWithLateAddress("RestTemplateAutoConfiguration")
                 .run(context -> assertThat(build(context).getInterceptors()).hasSize(1));
     }
 
     @Test
-    void it_has_no_interceptor_without_an_address() {
+    void a_built_template_has_no_interceptor_without_an_address() {
         Fakes.complete("RestTemplateAutoConfiguration")
                 .withBean(FakeLocks.class, () -> FakeLocks.withoutLease(Time.system()))
                 .run(context -> assertThat(build(context).getInterceptors()).isEmpty());

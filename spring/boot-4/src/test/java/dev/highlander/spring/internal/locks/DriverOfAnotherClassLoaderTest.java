@@ -33,7 +33,7 @@ final class DriverOfAnotherClassLoaderTest {
     }
 
     @Test
-    void it_connects_all_the_same() throws Exception {
+    void a_node_connects_with_the_driver_of_another_class_loader() throws Exception {
         try (URLClassLoader server =
                         new URLClassLoader(new URL[] {placeOf(Driver.class)}, ClassLoader.getPlatformClassLoader());
                 URLClassLoader application = new URLClassLoader(

@@ -32,7 +32,7 @@ class LockChoiceTest {
     }
 
     @Test
-    void its_own_url_goes_before_all_databases_of_the_application() {
+    void a_url_for_the_locks_goes_before_all_databases_of_the_application() {
         assertThat(choose(null, "postgres://x/y", "b", facts(List.of(POSTGRES), List.of("a", "b"), "a")))
                 .isEqualTo(new LockChoice.Postgres(
                         "highlander.postgres.url", true, new ApplicationDatabase("postgres://x/y", null, null)));

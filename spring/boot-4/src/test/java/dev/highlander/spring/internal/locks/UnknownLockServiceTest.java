@@ -41,8 +41,8 @@ class UnknownLockServiceTest {
     private static final String URL = "paper://anna:xyzzy@desk";
 
     @Test
-    void it_gets_the_common_settings_runs_singletons_and_is_reported_without_its_url(@TempDir Path jar)
-            throws IOException {
+    void an_unknown_lock_service_gets_the_common_settings_runs_singletons_and_is_reported_without_its_url(
+            @TempDir Path jar) throws IOException {
         try (URLClassLoader loader = withProvider(jar)) {
             new ApplicationContextRunner()
                     .withClassLoader(loader)

@@ -46,7 +46,7 @@ class StopAndStartButtonTest extends ScheduledFixture {
     }
 
     @Test
-    void it_does_so_even_if_the_schedule_was_off_at_first() {
+    void the_start_leaves_a_singleton_to_its_key_even_if_the_schedule_was_off_at_first() {
         application(ThreeBeans.class).withPropertyValues("cron=-").run(context -> {
             TestPropertyValues.of("cron=@yearly").applyTo(context);
 

@@ -45,7 +45,7 @@ class LifecycleBeansTest {
     }
 
     @Test
-    void it_is_also_refused_if_its_user_is_made_late() {
+    void a_singleton_that_spring_would_start_with_a_lazy_user_is_refused() {
         Fakes.on(locks)
                 .withBean(Poller.class)
                 .withBean("consumer", Consumer.class)

@@ -259,7 +259,7 @@ class InboundFlowTest {
     }
 
     @Test
-    void it_gets_a_warning_if_it_does_not_start_by_itself() {
+    void a_flow_gets_a_warning_if_it_does_not_start_by_itself() {
         locks.automatic();
         rows.mayGoOn.countDown();
         try (Log log = Log.of("dev.highlander.spring")) {
