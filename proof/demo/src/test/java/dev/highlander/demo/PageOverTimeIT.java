@@ -58,8 +58,13 @@ class PageOverTimeIT {
             invoices: {shell: 'true', schedule: '@yearly', same-machine: billing, preferred-nodes: [a]}
             """;
 
+    /** A reload needs HUP, and the build may run under nohup. */
+    private static final List<String> WITH_HUP = Stream.concat(
+                    Stream.of("env", "--default-signal=HUP"), Browser.LAUNCHER.stream())
+            .toList();
+
     private final Belongings belongings = new Belongings();
-    private final Stage stage = belongings.keep(new Stage(Browser.LAUNCHER, List.of("a", "b"), ComponentNode.LEASE));
+    private final Stage stage = belongings.keep(new Stage(WITH_HUP, List.of("a", "b"), ComponentNode.LEASE));
     private Browser browser;
     private Path signals;
 
