@@ -17,11 +17,17 @@ import java.util.function.Predicate;
 
 /** Compares the first handover of Highlander's lock services with that of a lock that is written by hand. */
 final class First {
-    private static final Program BY_HAND = new Program.OfClass(NaiveNode.class, Mode.TASK, 96, false);
-    private static final Program LISTENING = new Program.OfClass(UrlNode.class, Mode.LISTENING_TASK, 96, true);
-    private static final Program BY_URL = new Program.OfClass(UrlNode.class, Mode.TASK, 96, true);
-    private static final Program COMPONENT = new Program.OfClass(UrlNode.class, Mode.COMPONENT, 96, true);
-    private static final Program IN_CLUSTER = new Program.OfClass(ClusterNode.class, Mode.TASK, 96, true);
+    /**
+     * Megabytes. A node's start allocates about 52, and must leave room in the young generation. Otherwise every measured handover
+     * includes a collection, which takes about as long as the handover itself.
+     */
+    private static final int HEAP = 256;
+
+    private static final Program BY_HAND = new Program.OfClass(NaiveNode.class, Mode.TASK, HEAP, false);
+    private static final Program LISTENING = new Program.OfClass(UrlNode.class, Mode.LISTENING_TASK, HEAP, true);
+    private static final Program BY_URL = new Program.OfClass(UrlNode.class, Mode.TASK, HEAP, true);
+    private static final Program COMPONENT = new Program.OfClass(UrlNode.class, Mode.COMPONENT, HEAP, true);
+    private static final Program IN_CLUSTER = new Program.OfClass(ClusterNode.class, Mode.TASK, HEAP, true);
 
     /** The launcher of a checkout tells where it is. */
     private static final String LAUNCHER = System.getProperty("highlander.launcher", "highlander");
