@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -20,6 +21,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("drills")
 @Execution(ExecutionMode.CONCURRENT)
 class BillingDrillTest {
+    /** With more at once, two cores starve the servers, and nodes lose their keys before the first fault. */
+    private static final Semaphore SCENARIOS = new Semaphore(3);
+
     @ParameterizedTest
     @EnumSource
     void with_the_defaults_no_order_is_billed_twice_and_no_successor_is_blocked(Database database) throws Exception {
@@ -64,6 +68,15 @@ class BillingDrillTest {
                         folder.toString(),
                         System.getProperty("drills.lease", "6"),
                         System.getProperty("drills.faults", "0"))));
+        SCENARIOS.acquire();
+        try {
+            run(command, folder);
+        } finally {
+            SCENARIOS.release();
+        }
+    }
+
+    private static void run(List<String> command, Path folder) throws IOException, InterruptedException {
         Path log = folder.resolve("drill.out");
         Process drill = new ProcessBuilder(command)
                 .redirectErrorStream(true)
