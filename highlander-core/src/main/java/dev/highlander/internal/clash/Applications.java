@@ -129,7 +129,8 @@ final class Applications {
                 "The application " + application + " claims the key " + key
                         + (more == 0 ? "" : " (and " + more + " more of this node's keys)") + " in the same namespace, "
                         + namespace + ", so only one of the two applications runs it.",
-                "Give each application a namespace of its own. If both are meant to share the key, give them the same"
-                        + " application name.");
+                "If both are the same application, or are meant to share the key, give them the same application name,"
+                        + " such as by spring.application.name. Otherwise give each a namespace of its own, so that"
+                        + " both run it.");
     }
 }
