@@ -36,7 +36,8 @@ final class Forks {
         return ours != null && ours.get(name) != null;
     }
 
-    static ForkChannel make(JChannel below, String name) throws Exception {
+    /** From now on, the user's receiver gets no message of Highlander. */
+    static void prepare(JChannel below) {
         ProtocolStack stack = below.getProtocolStack();
         synchronized (below) { // JGroups uses the same lock.
             if (stack.findProtocol(FORK.class) == null) {
@@ -47,9 +48,13 @@ final class Forks {
                 Protocol top = stack.getTopProtocol();
                 fork.setProtocolStack(stack);
                 fork.setDownProtocol(top); // Must be set before a message passes through the fork.
-                stack.insertProtocol(fork, ProtocolStack.Position.ABOVE, top.getClass());
+                stack.insertProtocolInStack(fork, top, ProtocolStack.Position.ABOVE);
             }
         }
+    }
+
+    /** The channel below must be {@linkplain #prepare prepared}. */
+    static ForkChannel make(JChannel below, String name) throws Exception {
         return new ForkChannel(below, OURS, name);
     }
 }

@@ -127,6 +127,7 @@ class ClusterOverTcpTest {
             await(() -> locks.stream().allMatch(each -> each.members() == 2));
             Waiter first = claim(locks.get(0));
             first.await();
+            heard.clear(); // A member receives the messages of the locks until it has opened its own.
             Waiter second = claim(locks.get(1));
             channels.get(0).send(new ObjectMessage(channels.get(1).getAddress(), "hello"));
             first.leave();

@@ -36,6 +36,7 @@ import org.jgroups.Receiver;
 import org.jgroups.protocols.FORK;
 import org.jgroups.protocols.UFC;
 import org.jgroups.protocols.pbcast.STATE;
+import org.jgroups.stack.Protocol;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -265,6 +266,28 @@ class UsersChannelTest {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    @Test
+    void once_the_locks_are_open_the_users_receiver_gets_none_of_their_messages() throws Exception {
+        JChannel below = channel("one");
+        List<Message> heard = new CopyOnWriteArrayList<>();
+        below.setReceiver(new Receiver() {
+            @Override
+            public void receive(Message message) {
+                heard.add(message);
+            }
+        });
+        Protocol top = below.getProtocolStack().getTopProtocol();
+        Message own = new EmptyMessage();
+
+        synchronized (below) { // keeps the thread that joins from changing the stack
+            open(below);
+            top.up(messageTo("highlander"));
+            top.up(own);
+        }
+
+        assertThat(heard).containsExactly(own);
     }
 
     /** Messages for closed locks must not cause warnings in the application's log. */
